@@ -215,7 +215,7 @@ end
 func main() -> !void do
     Shelf[i64]("7").ask(.Show)? when args().is_empty()
     Price().ask(.Show)? when args().is_empty()
-    println(Price.by_city("Oslo")?.len, " ", Price.by_city("none")?.len)
+    println(Price.by_city("Oslo", limit: null)?.len, " ", Price.by_city("none", limit: null)?.len)
 end
 TEXT
 sed 's/f32/f64/; s/@index var city/@was("city") var town: String\n    @was("new") &/' \

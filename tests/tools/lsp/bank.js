@@ -58,7 +58,7 @@ func main() -> !void do
     ann.send(.Deposit { amount: 5, note: "gift" })
     let p = doubled(Point { x: 1, y: 2 })
     let total = balance_of("ann", timeout: 50) + p.area()
-    for row in Account.by_city("Oslo")? do println(row.city) end
+    for row in Account.by_city("Oslo", limit: null)? do println(row.city) end
     println([total].map(|n| n + 1))
 end
 `,

@@ -392,7 +392,7 @@ editorTest("renaming what is stored or sent loses no data", bank, async (editor)
     );
     assert.equal(await first("message ‸AccountMsg", "Order"), '@was("account.AccountMsg")');
     assert.deepEqual(await renamed(editor, main, "row.‸city", "town"), [
-        'for row in Account.by_town("Oslo")? do println(row.town) end',
+        'for row in Account.by_town("Oslo", limit: null)? do println(row.town) end',
         '@was("city") @index var town: String',
     ]);
     for (const file of [main, account]) fs.writeFileSync(editor.path(file), editor.text(file));

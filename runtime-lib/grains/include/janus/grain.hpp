@@ -40,11 +40,12 @@ Task<Result<List<Bytes>>> stored_keys(String type, String prefix, std::string af
 
 // `Key` is the tuple of a grain's parameters. `K` is that tuple too, or its only element.
 template <class K, class Key>
-Task<Result<List<K>>> keys_as(String type, String prefix, Option<K> after, std::int64_t limit)
+Task<Result<List<K>>> keys_as(String type, String prefix, Option<K> after,
+                              Option<std::int64_t> limit)
 {
     bool (*const fits)(std::string_view) = [](auto key) { return decode<Key>(key).is_some(); };
     std::string const last = after ? encoded_key(encode_key(Key(*after))) : std::string();
-    auto listing = stored_keys(type, prefix, last, limit, fits);
+    auto listing = stored_keys(type, prefix, last, limit ? *limit : INT64_MAX, fits);
     Result<List<Bytes>> found = co_await listing;
     if (found.is_error()) {
         co_return std::move(found).failure();
@@ -89,21 +90,22 @@ template <class T, class... Parts> auto activate(Parts&&... parts)
     return ref;
 }
 
-/// Implements `Account.all(…)`. Returns a task that yields up to `limit` keys of grains that have
-/// stored state, in the store's order, starting after the key `after`. The page is shorter than
-/// `limit` only at the end. `type` is the stored name of the grain type. If `prefix` is not empty,
-/// the first part of a key must be a string that begins with it.
+/// Implements `Account.all(…)`. Returns a task that yields all or up to `limit` keys of grains
+/// with stored state, in the store's order, starting after the key `after`. The page is shorter
+/// than `limit` only at the end. `type` is the stored name of the grain type. If `prefix` is not
+/// empty, the first part of a key must be a string that begins with it.
 ///
 /// The task reads only the store, and activates no grain. It fails with `StorageFailed`.
 template <class K>
-auto grain_keys(String type, String prefix = {}, Option<K> after = {}, std::int64_t limit = 1'000)
+auto grain_keys(String type, String prefix = {}, Option<K> after = {},
+                Option<std::int64_t> limit = {})
 {
     return detail::keys_as<K, std::tuple<K>>(type, prefix, after, limit);
 }
 /// Lists keys as `grain_keys` does, for grains whose key is a tuple of several parts.
 template <class Key>
 auto grain_key_tuples(String type, String prefix = {}, Option<Key> after = {},
-                      std::int64_t limit = 1'000)
+                      Option<std::int64_t> limit = {})
 {
     return detail::keys_as<Key, Key>(type, prefix, after, limit);
 }

@@ -299,6 +299,9 @@ Expr* Methods::stored_keys(Actor const& grain, ast::Call const& expression, ast:
     }
     bool const single = parts.size() == 1;
     TypeRef const key = single ? parts[0] : environment_.types.composite(TypeKind::tuple, parts);
+    if (constexpr std::size_t all_arguments = 3; expression.arguments.size() < all_arguments) {
+        require_limit(environment_, expression, name);
+    }
     Function& all = prelude_function(single ? "stored.all" : "tuples.all");
     Expr* const type = string_node(grain.options.stored_name, name.span);
     return parts_.function_calls.call_function(all, {type, expression.arguments, expression.span},

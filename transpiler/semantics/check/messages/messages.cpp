@@ -608,6 +608,17 @@ static std::optional<Diagnostic> find_misplaced_value(GrainIndex const& index, N
     return problem;
 }
 
+void require_limit(Environment& environment, ast::Call const& call, ast::Name name)
+{
+    if (std::ranges::none_of(call.arguments,
+                             [](auto const& one) { return one.name.text == "limit"; })) {
+        environment.report(
+            diagnostic(Code::S2001, call.span, "`{}` can find many grains, so it needs a `limit`",
+                       name.text)
+                .suggest("add `limit: 100` for one page, or `limit: null` for all of them"));
+    }
+}
+
 Expr* Queries::call(Actor& grain, GrainIndex const& index, ast::Call const& expression,
                     ast::Name name)
 {
@@ -624,7 +635,7 @@ Expr* Queries::call(Actor& grain, GrainIndex const& index, ast::Call const& expr
                                 bound,
                                 bound,
                                 scalar(TypeKind::boolean),
-                                scalar(TypeKind::i64),
+                                environment_.option(scalar(TypeKind::i64)),
                                 environment_.option(row)};
     std::vector<Expr*> arguments(wanted.size(), nullptr);
     for (std::size_t position = 0; position < expression.arguments.size(); ++position) {
@@ -653,6 +664,9 @@ Expr* Queries::call(Actor& grain, GrainIndex const& index, ast::Call const& expr
                                "`{}` takes no range, because {} is an enum", name.text, show(bound))
                         .note("an index holds the names of the cases, not their order")
                         .suggest("make one query for each case"));
+    }
+    if (!counts && !(index.is_unique && arguments[0])) {
+        require_limit(environment_, expression, name);
     }
     TypeRef const result = environment_.result(
         counts ? scalar(TypeKind::i64) : environment_.list(row), environment_.open_error());

@@ -175,6 +175,9 @@ struct CheckedStatement {
     std::span<Local* const> locals; ///< Includes the locals of its nested blocks.
 };
 
+/// Reports a query or a listing of keys whose call does not name the argument `limit`.
+void require_limit(Environment& environment, ast::Call const& call, ast::Name name);
+
 /// Checks the parts of workflows that the prelude cannot declare. semantics/workflow checks where
 /// steps may appear.
 class Steps : public BodyPart {

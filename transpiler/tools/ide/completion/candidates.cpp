@@ -114,10 +114,10 @@ constexpr Builtin all_builtins[] = {
     {After::grain_name, "get", "(key…) -> GrainRef[M]",
      "Returns a reference without activating the grain."},
     {After::grain_name, "all",
-     "(prefix: String = \"\", after: ?K = null, limit: i64 = 1000) -> [K] ! AskError",
-     "Returns one page of the stored keys.", /*waits=*/true},
+     "(prefix: String = \"\", after: ?K = null, limit: ?i64) -> [K] ! AskError",
+     "Returns the stored keys: one page, or all with `limit: null`.", /*waits=*/true},
     {After::indexed_grain_name, "by_",
-     "(value: T, from: T, to: T, descending: bool = false, limit: i64 = 100, after: ?Row = null)"
+     "(value: T, from: T, to: T, descending: bool = false, limit: ?i64, after: ?Row = null)"
      " -> ![Row]",
      "Returns the rows of the grains whose indexed field has this value, or is in this range. "
      "In a compound index that is the last field, and values for the others come first.",

@@ -25,12 +25,12 @@ inline constexpr std::int64_t max_query_limit = 10'000;
 /// field is an `Option<X>`, then so is `V`. Without `equals`, the query never finds `none` or a
 /// float that is not finite.
 template <class V, class Row> struct Query {
-    std::optional<V> equals = {}; ///< Finds only this value. It excludes `from` and `to`.
-    std::optional<V> from = {};   ///< The smallest value to find, whatever the direction.
-    std::optional<V> to = {};     ///< The largest value to find, whatever the direction.
-    bool descending = false;      ///< Reverses the order of the rows.
-    std::int64_t limit = 100;     ///< The largest number of rows to return.
-    Option<Row> after = {};       ///< The last row of the previous page.
+    std::optional<V> equals = {};    ///< Finds only this value. It excludes `from` and `to`.
+    std::optional<V> from = {};      ///< The smallest value to find, whatever the direction.
+    std::optional<V> to = {};        ///< The largest value to find, whatever the direction.
+    bool descending = false;         ///< Reverses the order of the rows.
+    Option<std::int64_t> limit = {}; ///< The largest number of rows, or none for all.
+    Option<Row> after = {};          ///< The last row of the previous page.
 };
 
 /// Selects the grains to count. Its members mean the same as those of `Query`.
@@ -96,7 +96,7 @@ struct QueryArguments {
     void const* from;
     void const* to;
     bool descending = false;
-    std::int64_t limit = 0;
+    Option<std::int64_t> limit = {};
     void const* after = nullptr;
     WireType const* rows_type = nullptr; // `List<Row>`
     RowKey const* key = nullptr;

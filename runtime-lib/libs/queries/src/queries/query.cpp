@@ -26,6 +26,15 @@ namespace janus::detail {
 
 namespace {
 
+constexpr auto max_page_rows = static_cast<std::size_t>(max_query_limit);
+constexpr std::size_t all_rows = INT64_MAX;
+
+// A negative limit wraps around, and is then refused as too large.
+std::size_t row_count_of(Option<std::int64_t> limit)
+{
+    return limit ? static_cast<std::size_t>(*limit) : all_rows;
+}
+
 // Returns all values that the page compares with.
 std::vector<ColumnValue*> values_in(SelectPage& page)
 {
@@ -45,10 +54,10 @@ std::vector<ColumnValue*> values_in(SelectPage& page)
 // string.
 std::string make_page_storable(SelectPage& page)
 {
-    if (page.limit > static_cast<std::size_t>(max_query_limit)) { // a negative one has wrapped
-        return fmt::format(
-            "the limit of a query must be between 0 and {}; use `after:` to get more rows",
-            max_query_limit);
+    if (page.limit > max_page_rows && page.limit != all_rows) {
+        return fmt::format("the limit of a query must be between 0 and {}; use `after:` or `limit: "
+                           "null` to get more rows",
+                           max_query_limit);
     }
     if (page.equals && (page.from || page.to)) {
         return "a query has either a value or the bounds `from:` and `to:`";
@@ -162,12 +171,13 @@ Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, SelectPa
     bool const has_long_text = std::ranges::any_of(
         values_in(wanted), [](ColumnValue const* value) { return is_long_text(*value); });
     SelectPage page = with_cut_texts(wanted);
+    page.limit = std::min(page.limit, max_page_rows);
     ViewResult visible{StoreStatus::done};
     for (std::set<std::string> earlier_keys;;) {
         auto selecting = call_view(host.store(), {view, page});
         ViewResult found = co_await selecting;
         if (found.status != StoreStatus::done || page.purpose == SelectPage::Purpose::count ||
-            (type.expiry == Duration() && !has_long_text)) {
+            (type.expiry == Duration() && !has_long_text && wanted.limit != all_rows)) {
             co_return found;
         }
         std::vector<TimedRow> rows;
@@ -192,7 +202,7 @@ Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, SelectPa
             co_return visible;
         }
         page.after = position_of(view, page.index, decode_row(view, found.rows.back()));
-        page.limit = std::min(page.limit * 2, static_cast<std::size_t>(max_query_limit));
+        page.limit = std::min(page.limit * 2, max_page_rows);
     }
 }
 
@@ -298,7 +308,7 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
 {
     GrainView const& view = type.exposed->view;
     SelectPage page{index,    query.equals,     query.from,
-                    query.to, query.descending, static_cast<std::size_t>(query.limit)};
+                    query.to, query.descending, row_count_of(query.limit)};
     if (query.after.is_some()) {
         page.after = position_of(view, index, *query.after);
     }
@@ -345,7 +355,7 @@ SelectPage page_of(GrainType const& type, QueryArguments const& arguments)
                     converted(arguments.from),
                     converted(arguments.to),
                     arguments.descending,
-                    static_cast<std::size_t>(arguments.limit)};
+                    row_count_of(arguments.limit)};
     for (LeadingValue const& leading : arguments.leading) {
         page.leading.push_back(to_column(leading.value, leading.type));
     }
