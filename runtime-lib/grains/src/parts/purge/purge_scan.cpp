@@ -213,7 +213,8 @@ private:
         // The remains of a grain are a row that has nothing left but its clocks and its marks.
         bool const is_remains = !row.has_fields() && !row.next_reminder.is_set() &&
                                 posts.outbox.is_empty() && posts.dead_letters.is_empty() &&
-                                replies->is_empty();
+                                replies->is_empty() &&
+                                find_encoded_field(row.bytes, field_tag("@viewers")).bytes.empty();
         bool const is_old = row.stored_at + period_ <= now_;
         prunes_marks_ = posts.has_outcomes();
         bool const only_with_outcome = !(is_remains && is_old);
