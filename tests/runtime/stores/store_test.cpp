@@ -209,21 +209,6 @@ TEMPLATE_TEST_CASE("a value of any size can be appended to and replaced", "[stor
     }
 }
 
-TEMPLATE_TEST_CASE("a value beyond the limit is refused with a hint", "[store]", DURABLE_PROVIDERS)
-{
-    TestType provider;
-    auto const store = provider.open();
-    StoreKey const key{"t", "k"};
-    std::promise<CommitResult> promise;
-    std::size_t const max_value = static_cast<janus::detail::BatchingStore&>(*store).max_value();
-    store->commit(write_of(key, 0, load(*store, key).row.epoch, std::string(max_value + 1, 'x')),
-                  [&](CommitResult result) { promise.set_value(result); });
-    CommitResult const refused = wait_for(promise.get_future());
-    CHECK(refused.status == StoreStatus::unavailable);
-    CHECK_THAT(refused.failure.text, Catch::Matchers::ContainsSubstring("Split the grain"));
-    CHECK(commit(*store, write_of(key, 0, 1, "small")).status == StoreStatus::done);
-}
-
 TEMPLATE_TEST_CASE("only one of many writes based on the same state succeeds", "[store]",
                    ALL_PROVIDERS)
 {

@@ -346,6 +346,9 @@ struct StoreFeatures {
     StoreDiagnosis* diagnosis = nullptr;       ///< Required by `janusc state dump`.
     detail::StorePurging* purging = nullptr;   ///< Required for deleting the rows of erased grains.
     detail::RestoreMarking* marking = nullptr; ///< Required by `janusc state restore`.
+    /// Grains keep their states below this size. The store takes twice as much, so that a larger
+    /// state can be restored and shrunk.
+    std::size_t max_state_bytes = SIZE_MAX;
 };
 
 /// Keeps the state of grains, one row for each.

@@ -432,6 +432,7 @@ Store& GrainHost::store()
         if (stores_ == nullptr && opened->is_shared()) {
             require_fitting_store(runtime_.log(), *opened, store_address_, program_, now);
         }
+        max_state_bytes = features.max_state_bytes;
         store_gates_.set_shard_count(opened->shard_count());
         store_ = std::move(opened);
         if (routes != nullptr) {

@@ -132,6 +132,10 @@ void complete_row_write(GrainContext const& grain, GrainState const& state, Stor
     write.epoch = state.row.epoch;
     write.write_id = grain.runtime().random().next();
     write.stored_at = RowTime(wall_time(grain));
+    // A machine with an old date must not make the grain expire.
+    if (grain.type().expiry != Duration() && state.row.stored_at) {
+        write.stored_at = std::max(write.stored_at, RowTime(*state.row.stored_at));
+    }
     write.revision = state.stores_only_bookkeeping()
                          ? no_fields_revision
                          : std::max(grain.type().revision, state.newer_revision);
@@ -191,6 +195,7 @@ void begin_commit_span(GrainContext const& grain, Commit& commit)
 Committer::Committer(GrainContext const& grain, GrainState& state, GrainParts const& parts)
     : grain_(grain), state_(state), parts_(parts), session_(parts.find<GrainSession>())
 {
+    state.max_bytes = &grain.storage().max_state_bytes;
     state.is_workflow = grain.type().part_code != nullptr;
     if (session_ != nullptr) {
         session_->attach(state);

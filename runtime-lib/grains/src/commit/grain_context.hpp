@@ -32,9 +32,10 @@ public:
     virtual StoreGates& store_gates() noexcept = 0;
     virtual CompletionQueue& completions() noexcept = 0;
 
-    std::atomic<std::size_t> committing_grains{0}; ///< Those whose CommitQueue is open.
-    std::atomic<bool> commits_every_turn{false};   ///< See `save_lazy_grains`.
-    StateObserver* state_observer = nullptr;       ///< Null outside tests and simulations.
+    std::atomic<std::size_t> committing_grains{0};      ///< Those whose CommitQueue is open.
+    std::atomic<bool> commits_every_turn{false};        ///< See `save_lazy_grains`.
+    std::atomic<std::size_t> max_state_bytes{SIZE_MAX}; ///< See `StoreFeatures`.
+    StateObserver* state_observer = nullptr;            ///< Null outside tests and simulations.
 
 protected:
     ~GrainStorage() = default;

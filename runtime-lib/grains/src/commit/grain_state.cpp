@@ -119,20 +119,31 @@ bool StoredState::has_changed(LiveState& state, Moment moment)
 
 // A state takes at most about twice its size in the store, and the cost of a snapshot is amortised
 // over as many bytes of changes. A state that is known to have grown would gain little from one.
-bool StoredState::may_append(std::size_t size, std::size_t min_state_bytes) const
+// Near the limit, only a snapshot shows whether the state still fits.
+bool StoredState::may_append(std::size_t bytes, StateSize size) const
 {
     constexpr std::size_t row_overhead = 32; // about what an engine adds to each change
     return log_ != nullptr && checksum_ != 0 &&
-           size_ + log_->bytes + log_->count * row_overhead + size <
-               std::max(size_, min_state_bytes) * GrainThresholds::max_log_percent() / 100;
+           size_ + log_->bytes + log_->count * row_overhead + bytes <
+               std::min(size.limit,
+                        std::max(size_, size.at_least) * GrainThresholds::max_log_percent() / 100);
 }
 
-void StoredState::write(LiveState& state, Moment moment, StoreWrite& write,
-                        std::size_t min_state_bytes)
+void StoredState::require_room(std::size_t bytes, std::size_t limit) const
+{
+    if (bytes > std::max(limit, size_)) {
+        throw EscapedError(Error(
+            "StorageFailed",
+            String(fmt::format("the store cannot hold a state of more than {} MiB; split the grain",
+                               limit >> 20))));
+    }
+}
+
+void StoredState::write(LiveState& state, Moment moment, StoreWrite& write, StateSize size)
 {
     std::string& bytes = write.bytes.edit();
     // A change without operations must not supersede one that has some.
-    write.appends = may_append(next_.size(), min_state_bytes) && !(next_.empty() && log_->is_open);
+    write.appends = may_append(next_.size(), size) && !(next_.empty() && log_->is_open);
     if (write.appends) {
         bytes = change_of(next_, std::exchange(log_->is_open, true));
         if (copy_ != Copy::dropped) {
@@ -142,19 +153,18 @@ void StoredState::write(LiveState& state, Moment moment, StoreWrite& write,
         log_->bytes += bytes.size();
         log_->written = std::exchange(next_, {});
     } else {
-        write_snapshot(state, moment, bytes);
+        write_snapshot(state, moment, bytes, size.limit);
     }
     write.checksum = checksum_ = checksum_of(bytes, write.appends ? checksum_ : 0);
     advance_baseline(state, moment);
 }
 
-bool StoredState::try_preview_change(LiveState& state, StoreWrite& write,
-                                     std::size_t min_state_bytes)
+bool StoredState::try_preview_change(LiveState& state, StoreWrite& write, StateSize size)
 {
     if (log_ != nullptr) {
         has_changed(state, Moment::mid_turn); // which leaves the baseline alone
     }
-    write.appends = may_append(next_.size(), min_state_bytes) && !(next_.empty() && log_->is_open);
+    write.appends = may_append(next_.size(), size) && !(next_.empty() && log_->is_open);
     if (write.appends) {
         write.bytes = change_of(next_, log_->is_open);
         write.checksum = checksum_of(write.bytes.str(), checksum_);
@@ -162,8 +172,10 @@ bool StoredState::try_preview_change(LiveState& state, StoreWrite& write,
     return write.appends;
 }
 
-void StoredState::write_snapshot(LiveState& state, Moment moment, std::string& bytes)
+void StoredState::write_snapshot(LiveState& state, Moment moment, std::string& bytes,
+                                 std::size_t limit)
 {
+    std::size_t const former_size = size_;
     if (log_ != nullptr || next_.empty()) {
         size_ += log_ != nullptr ? log_->bytes + next_.size() : 0; // see `expected_bytes`
         log_ = nullptr;
@@ -171,6 +183,8 @@ void StoredState::write_snapshot(LiveState& state, Moment moment, std::string& b
         std::string().swap(next_);
         next_ = state.encoded();
     }
+    size_ = former_size;
+    require_room(next_.size(), limit);
     size_ = next_.size();
     if (size_ < GrainThresholds::large_state_bytes()) {
         constexpr std::size_t usual_trailer_bytes = 128; // so that `add_trailer` copies nothing
@@ -390,13 +404,13 @@ bool GrainState::has_nonempty_bookkeeping() const
         [](HiddenField const& field) { return field.is_bookkeeping() && !field.is_empty(); });
 }
 
-std::size_t GrainState::min_bytes() const
+StateSize GrainState::size() const
 {
     std::size_t bytes = 0;
     for (auto const& field : hidden) {
         bytes += field->min_bytes();
     }
-    return bytes;
+    return {bytes, max_bytes != nullptr ? max_bytes->load(std::memory_order_relaxed) : SIZE_MAX};
 }
 
 // The changes that followed an `erase` replace the row instead of leaving it erased.
@@ -420,7 +434,7 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         if (has_seen_values) {
             row.contents.restart({}); // only a snapshot includes values that have not changed
         }
-        row.contents.write(*this, moment, write.emplace(), min_bytes());
+        row.contents.write(*this, moment, write.emplace(), size());
         if (types != nullptr && !write->appends) {
             if (keeps_layout()) {
                 row.contents.add_trailer(*write, layout_trailer(kept_layout));
@@ -473,8 +487,9 @@ StoreWrite GrainState::preview_write(std::uint32_t own_revision)
     write.revision =
         lacks_fields ? no_fields_revision : std::max(own_revision, erased_ ? 0 : newer_revision);
     write.next_reminder = due_time();
-    if (erased_ || has_seen_values || !row.contents.try_preview_change(*this, write, min_bytes())) {
+    if (erased_ || has_seen_values || !row.contents.try_preview_change(*this, write, size())) {
         std::string& bytes = write.bytes.edit() = encoded();
+        row.contents.require_room(bytes.size(), size().limit);
         if (types != nullptr) {
             bytes += keeps_layout() && !erased_ ? layout_trailer(kept_layout) : types->row_trailer;
         }

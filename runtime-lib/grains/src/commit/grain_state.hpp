@@ -4,6 +4,7 @@
 // prepares the next write. Only the grain's turns use these classes.
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <forward_list>
 #include <functional>
@@ -143,6 +144,12 @@ public:
 /// `mid_turn` means that a handler, hook or task is running and may hold references into the state.
 enum class Moment : std::uint8_t { mid_turn, at_rest };
 
+/// What a write must know of the size of a state, in bytes.
+struct StateSize {
+    std::size_t at_least = 0;     ///< A lower bound for the size of a new snapshot.
+    std::size_t limit = SIZE_MAX; ///< What the store can hold.
+};
+
 /// StoredState tracks what the store holds for a grain, and prepares the next write. A small state
 /// is encoded, compared and written whole. A large state is written as changes, until these
 /// outweigh the snapshot (decision 74). Every write is assumed to succeed, because it is repeated
@@ -169,11 +176,13 @@ public:
     /// Returns whether the state differs from the last write, and keeps the difference for `write`.
     bool has_changed(LiveState& state, Moment moment);
     /// Fills in the bytes to store. Call it right after `has_changed` has returned true, or
-    /// after `restart`. `min_state_bytes` is a lower bound for the size of a new snapshot.
-    void write(LiveState& state, Moment moment, StoreWrite& write, std::size_t min_state_bytes = 0);
+    /// after `restart`. Throws like `require_room`.
+    void write(LiveState& state, Moment moment, StoreWrite& write, StateSize size = {});
+    /// Throws StorageFailed if a snapshot of this size exceeds the limit and the last snapshot.
+    void require_room(std::size_t bytes, std::size_t limit) const;
     /// Fills in the change that `write` would append, without assuming that it will be stored.
     /// Returns false if the next write would be a snapshot.
-    bool try_preview_change(LiveState& state, StoreWrite& write, std::size_t min_state_bytes);
+    bool try_preview_change(LiveState& state, StoreWrite& write, StateSize size);
     /// Appends a `layout_trailer` to the snapshot that `write` has just filled in.
     void add_trailer(StoreWrite& write, std::string_view trailer);
     /// Makes the next write a snapshot.
@@ -234,8 +243,8 @@ private:
     void advance_baseline(LiveState& state, Moment moment);
     void note_in_row(LiveState const& state);
     void drop_copy();
-    void write_snapshot(LiveState& state, Moment moment, std::string& bytes);
-    bool may_append(std::size_t size, std::size_t min_state_bytes) const;
+    void write_snapshot(LiveState& state, Moment moment, std::string& bytes, std::size_t limit);
+    bool may_append(std::size_t bytes, StateSize size) const;
 
     std::string snapshot_;
     std::string next_; // the next write: operations if there is a log, otherwise a snapshot
@@ -358,6 +367,7 @@ public:
     /// Counts the messages and other turns that have begun, and wraps around.
     std::uint32_t turns_begun = 0;
     UnstoredValues unstored_values = UnstoredValues::none;
+    std::atomic<std::size_t> const* max_bytes = nullptr; ///< See `GrainStorage`.
     bool is_workflow = false; ///< A segment begins with the unwritten outcome of its step.
 
 private:
@@ -371,7 +381,7 @@ private:
     std::string encode(Bookkeeping bookkeeping);
     bool keeps_layout() const;
     bool has_nonempty_bookkeeping() const;
-    std::size_t min_bytes() const;
+    StateSize size() const;
 
     bool must_write_ = false;
     bool is_untouched_ = false;

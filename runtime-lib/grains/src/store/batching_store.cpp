@@ -71,20 +71,8 @@ void BatchingStore::due(std::int64_t from, std::int64_t until, std::size_t limit
 
 void BatchingStore::commit(StoreWrite write, Committed done)
 {
-    std::size_t largest = write.bytes.size();
-    if (write.guests) [[unlikely]] {
-        if (!has_one_database()) {
-            return done(refused_as_group(name_));
-        }
-        for (GuestWrite const& guest : *write.guests) {
-            largest = std::max(largest, guest.write.bytes.size());
-        }
-    }
-    if (largest > max_value_) {
-        std::string const text =
-            fmt::format("store '{}': it cannot hold a state of more than {} MiB. Split the grain.",
-                        name_, max_value_ >> 20);
-        return done({StoreStatus::unavailable, 0, {.text = text, .is_row_specific = true}});
+    if (write.guests && !has_one_database()) [[unlikely]] {
+        return done(refused_as_group(name_));
     }
     enqueue_commit(std::move(write), std::move(done));
 }

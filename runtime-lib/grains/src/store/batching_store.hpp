@@ -35,7 +35,6 @@ public:
     void edit(RowEdit change, Committed done) final;
     bool is_shared() const final { return true; }
     /// Returns the size limit of one write, in bytes.
-    std::size_t max_value() const { return max_value_; }
 
     /// Names the method that a Request stands for.
     enum class Call : std::uint8_t {
@@ -110,10 +109,8 @@ public:
     void report(Requests requests) const;
 
 protected:
-    /// `name` appears in messages. `max_value` is the size limit of one write, in bytes.
-    BatchingStore(std::string name, std::size_t max_value)
-        : name_(std::move(name)), max_value_(max_value)
-    {}
+    /// `name` appears in messages.
+    explicit BatchingStore(std::string name) : name_(std::move(name)) {}
 
     /// Passes the request to a BatchQueue. Any thread may call both methods.
     virtual void enqueue(Request&& request) = 0;
@@ -123,7 +120,6 @@ protected:
 
 private:
     std::string const name_;
-    std::size_t const max_value_;
     mutable Lock report_lock_;
 };
 

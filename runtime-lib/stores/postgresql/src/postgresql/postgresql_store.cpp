@@ -26,8 +26,7 @@ namespace janus::detail {
 
 namespace {
 
-// This leaves a margin below PostgreSQL's 1 GB per value, because appended changes can double the
-// size of a state.
+// This leaves a margin below PostgreSQL's 1 GB per value.
 constexpr std::size_t max_postgresql_value = std::size_t{256} << 20;
 // ViewThreads limits the queries by each field, but it sees a query only after its proof.
 constexpr std::size_t max_open_proofs = 16 * ViewThreads::max_waiting;
@@ -56,7 +55,7 @@ class PostgresqlStore final : public BatchingStore,
                               public StoreDiagnosis {
 public:
     PostgresqlStore(std::string const& url, std::shared_ptr<SessionGroup> group)
-        : BatchingStore(url_without_passwords(url), max_postgresql_value), group_(std::move(group)),
+        : BatchingStore(url_without_passwords(url)), group_(std::move(group)),
           main_(MainLane::open(context_, group_)), warnings_(main_->warnings_at_start())
     {
         if (group_->has_buckets) {
@@ -163,7 +162,8 @@ public:
                 .timelines = this,
                 .diagnosis = this,
                 .purging = this,
-                .marking = &marking_};
+                .marking = &marking_,
+                .max_state_bytes = max_postgresql_value};
     }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {

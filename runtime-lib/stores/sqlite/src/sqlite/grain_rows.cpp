@@ -442,8 +442,15 @@ CommitResult GrainRows::write(StoreWrite const& write, std::uint64_t owner)
         bind_key(drop_pieces_, write.key).run();
         had_bytes_in_row = !first && file_.connection().changes() == 0;
     }
+    std::string_view bytes = write.bytes.str();
+    if (!write.appends && bytes.size() > max_piece_bytes) {
+        run(bind_key(add_piece_, write.key)
+                .bind(3, write.expect_etag)
+                .bind_blob(4, bytes.substr(0, max_piece_bytes)));
+        bytes.remove_prefix(max_piece_bytes);
+    }
     if (is_piece) {
-        run(bind_key(add_piece_, write.key).bind(3, done.etag).bind_blob(4, write.bytes.str()));
+        run(bind_key(add_piece_, write.key).bind(3, done.etag).bind_blob(4, bytes));
     }
     // SQLite does not merge the pages of rows that have shrunk, so each would need its own write.
     if (is_piece && had_bytes_in_row) {

@@ -77,6 +77,9 @@ private:
 /// row whenever one column changes.
 class GrainRows {
 public:
+    /// This leaves a margin below the limit of SQLite, which is 1 GB for a row.
+    static constexpr std::size_t max_piece_bytes = std::size_t{512} << 20;
+
     GrainRows(StoreFile& file, RowTables& tables);
 
     /// These five implement the requests of `Store` with the same names. `locate` reads the pieces

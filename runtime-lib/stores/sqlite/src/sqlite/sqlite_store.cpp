@@ -189,9 +189,6 @@ private:
 
 // -- the store
 
-// This leaves a margin below the limit of SQLite, which is 1 GB for a row.
-constexpr std::size_t max_sqlite_value = std::size_t{512} << 20;
-
 // Returns whether a retry would fail again. Any other error, such as a full or failing disk, a lock
 // or a lack of memory, may be transient.
 bool is_permanent(SqliteError const& error)
@@ -221,14 +218,18 @@ std::optional<std::string_view> violated_index(SqliteError const& error)
 class SqliteStore final : public BatchingStore, public StoreViews, public StoreDiagnosis {
 public:
     SqliteStore(std::string const& path, StoreFile::Mode mode)
-        : BatchingStore(path, max_sqlite_value), file_(path, mode), rows_(file_, tables_)
+        : BatchingStore(path), file_(path, mode), rows_(file_, tables_)
     {}
 
     ~SqliteStore() override { queue_.stop(); }
 
     StoreFeatures features() override
     {
-        return {.views = this, .diagnosis = this, .purging = this, .marking = &marking_};
+        return {.views = this,
+                .diagnosis = this,
+                .purging = this,
+                .marking = &marking_,
+                .max_state_bytes = GrainRows::max_piece_bytes};
     }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {
