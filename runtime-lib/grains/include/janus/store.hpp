@@ -1,6 +1,7 @@
 #pragma once
 // The interface of the store, in which grains keep their state between activations.
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -349,6 +350,9 @@ struct StoreFeatures {
     /// Grains keep their states below this size. The store takes twice as much, so that a larger
     /// state can be restored and shrunk.
     std::size_t max_state_bytes = SIZE_MAX;
+    /// Rises when the process loses or regains the lock that keeps others from taking its rows, and
+    /// is odd in between. It is null if that lock lasts as long as the process.
+    std::atomic<std::uint32_t> const* lock_term = nullptr;
 };
 
 /// Keeps the state of grains, one row for each.

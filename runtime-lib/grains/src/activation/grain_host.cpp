@@ -433,6 +433,7 @@ Store& GrainHost::store()
             require_fitting_store(runtime_.log(), *opened, store_address_, program_, now);
         }
         max_state_bytes = features.max_state_bytes;
+        lock_term = routes == nullptr ? features.lock_term : nullptr;
         store_gates_.set_shard_count(opened->shard_count());
         store_ = std::move(opened);
         if (routes != nullptr) {
@@ -564,6 +565,7 @@ void GrainHost::note_overdue_row(Address grain)
 void GrainHost::close()
 {
     completions_.close();
+    lock_term = nullptr;
     std::unique_ptr<Store> store;
     {
         LockGuard const guard(store_lock_);

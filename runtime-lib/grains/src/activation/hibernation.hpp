@@ -45,12 +45,13 @@ public:
         etag_ = row.etag;
         epoch_ = row.epoch;
         stored_at_ = row.stored_at;
+        lock_term_ = row.lock_term;
     }
 
     /// Moves the row out again. Call it once after `pack`.
     KnownRow unpack()
     {
-        KnownRow row{{}, etag_, epoch_, stored_at_};
+        KnownRow row{{}, etag_, epoch_, stored_at_, {}, lock_term_};
         if (auto const* const few = std::get_if<ShortSnapshot>(&contents_)) {
             row.contents.restart(std::string(few->data(), few->size()));
         } else if (auto* const bytes = std::get_if<std::string>(&contents_)) {
@@ -67,7 +68,8 @@ private:
     std::variant<ShortSnapshot, std::string, std::unique_ptr<StoredState>> contents_;
     std::uint64_t etag_ = 0;
     std::uint64_t epoch_ = 0;
-    Option<Timestamp> stored_at_;
+    [[no_unique_address]] Option<Timestamp> stored_at_;
+    std::uint32_t lock_term_ = 0;
 };
 
 /// All that a node keeps of a hibernating grain. The timer fires at the idle timeout, or when

@@ -129,6 +129,7 @@ try {
         }
     }
     accept_row(grain_, result, state_);
+    state_.row.lock_term = std::get<LoadedRow>(*load_).lock_term;
 } catch (...) {
     record_failure();
     throw;

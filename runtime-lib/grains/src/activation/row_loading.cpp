@@ -39,6 +39,12 @@ Store* open_or_explain(GrainHost& host, StoreFailure& failure)
     }
 }
 
+std::uint32_t lock_term_of(GrainContext const& grain)
+{
+    auto const* const term = grain.storage().lock_term.load(std::memory_order_acquire);
+    return term != nullptr && grain.type().persist != Persist::never ? term->load() : 0;
+}
+
 } // namespace
 
 PolledTask<LoadedRow> load_row(GrainContext const& grain, std::size_t max_bytes)
@@ -51,6 +57,7 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain, std::size_t max_bytes)
     }
     StoreRetry retry(grain, StoreAccess::read);
     for (;;) {
+        loaded.lock_term = lock_term_of(grain);
         Completion<LoadResult> reply(grain.cell());
         if (GrainRoute* const route = grain.route()) {
             route->load({row_of(grain), max_bytes}, reply.callback());
@@ -69,6 +76,28 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain, std::size_t max_bytes)
         if (grain.host().is_stopping() && !has_message(grain.cell())) {
             throw PropagatedExit{ExitReason{ExitReason::shutdown{}}};
         }
+    }
+}
+
+bool is_in_doubt(GrainContext const& grain, KnownRow const& row)
+{
+    std::uint32_t const term = lock_term_of(grain);
+    return term != row.lock_term || term % 2 != 0;
+}
+
+PolledTask<> confirm_row(GrainContext const& grain, KnownRow& row)
+{
+    PolledTask<LoadedRow> loading = load_row(grain, /*max_bytes=*/0);
+    LoadedRow const loaded = co_await loading;
+    if (loaded.result.status != StoreStatus::done || loaded.result.row.etag != row.etag) {
+        throw EscapedError(Error("StorageFailed", "another process has taken the grain while this "
+                                                  "one had no session with the store"));
+    }
+    row.epoch = loaded.result.row.epoch;
+    row.lock_term = loaded.lock_term;
+    if (loaded.lock_term % 2 != 0) { // another session has served the load
+        Countdown const pause(grain.cell(), loan_poll_interval);
+        co_await until_end_of(pause);
     }
 }
 

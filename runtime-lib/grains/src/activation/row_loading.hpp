@@ -17,6 +17,7 @@ struct LoadedRow {
     bool has_own_layout = false; ///< The row has exactly the fields that this program would write.
     bool is_restored = false;    ///< The grain's object has the state, and the hooks may run.
     bool is_transferred = false; ///< Unsaved changes have come with a migration.
+    std::uint32_t lock_term = 0; ///< In which the load has begun.
 };
 
 /// Loads the grain's row, and repeats each request after transient failures. Any status but `done`
@@ -24,6 +25,13 @@ struct LoadedRow {
 /// is ending while the store is away and no message needs the grain. `max_bytes` is as for a
 /// StoreRead, but a row that the route has already read is returned whole.
 PolledTask<LoadedRow> load_row(GrainContext const& grain, std::size_t max_bytes);
+
+struct KnownRow;
+
+/// Returns whether another process may have taken the row, because this one has lost its lock.
+bool is_in_doubt(GrainContext const& grain, KnownRow const& row);
+/// Waits until the lock is back, and claims the row again. Throws if it has changed meanwhile.
+PolledTask<> confirm_row(GrainContext const& grain, KnownRow& row);
 
 /// RowHandover lends the row of a grain to `janusc state`, so that an operator can repair it while
 /// the program runs. That happens between two activations, and so no activation ever has a state

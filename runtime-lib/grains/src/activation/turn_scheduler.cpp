@@ -13,6 +13,7 @@
 #include "activation/hibernation.hpp"
 #include "activation/incarnation.hpp"
 #include "activation/part_kind.hpp"
+#include "activation/row_loading.hpp"
 #include "actor/cold_state.hpp"
 #include "actor/turn.hpp"
 #include "commit/deferred_claim.hpp"
@@ -256,11 +257,34 @@ TurnScheduler::Step TurnScheduler::step_while_provisional()
     return grain_.parts.need(PartNeed::to_reply) ? Step::yield : Step::discard;
 }
 
+// Returns false while a turn must wait, because the state may be stale. An idle grain does not
+// wait.
+bool TurnScheduler::try_confirm_row()
+{
+    while (confirming_ || (is_in_doubt(grain_, state_.row) &&
+                           (has_message(grain_.cell()) || grain_.parts.need(PartNeed::turn)))) {
+        if (committer_.is_committing()) {
+            return false;
+        }
+        if (!confirming_) {
+            confirming_ = std::make_unique<PolledTask<>>(confirm_row(grain_, state_.row));
+        }
+        if (!confirming_->poll()) {
+            return false;
+        }
+        confirming_.reset();
+    }
+    return true;
+}
+
 // A deactivation begins only when the commits are complete.
 TurnScheduler::Decision TurnScheduler::decide_before_messages()
 {
     if (grain_.deferred_claim != nullptr) [[unlikely]] {
         return step_while_provisional();
+    }
+    if (!try_confirm_row()) [[unlikely]] {
+        return pause(Step::wait);
     }
     bool const is_committing = committer_.is_committing();
     if (GrainRoute* const route = grain_.route()) {

@@ -143,6 +143,7 @@ private:
     void commit_turn(Moment moment);
     Step step_while_provisional();
     Decision decide_before_messages();
+    bool try_confirm_row();
     Decision decide_for_parts(Moment moment, bool is_committing);
     Decision decide_during_commit(Moment moment);
     Step step_to_next_message(bool may_hibernate);
@@ -165,7 +166,8 @@ private:
     IdleTracker& idle_;
     GrainPart* turn_owner_ = nullptr; // the part for which the step `begin_turn` was last returned
     Behaviour unfinished_turn_;       // the turn of a part whose message the handler is running
-    std::uint32_t messages_ = 0;      // counts towards `turn_budget`
+    std::unique_ptr<PolledTask<>> confirming_; // see `confirm_row`
+    std::uint32_t messages_ = 0;               // counts towards `turn_budget`
     std::uint32_t taken_messages_ = 0;
     std::optional<std::uint32_t> taken_at_stop_; // `taken_messages_` at which a stopped grain ends
 };

@@ -263,7 +263,8 @@ struct KnownRow {
     Option<Timestamp> stored_at;
     /// The `GrainContext::now` of the last snapshot of a large state, if it is known.
     std::optional<Duration> snapshot_at = {};
-    bool needs_cleanup = false; ///< This activation's last write has left obsolete data.
+    std::uint32_t lock_term = 0; ///< In which the row was last found to be this process's.
+    bool needs_cleanup = false;  ///< This activation's last write has left obsolete data.
 };
 
 /// Says whether the state has values that are neither in the row nor the result of a change, and

@@ -163,7 +163,8 @@ public:
                 .diagnosis = this,
                 .purging = this,
                 .marking = &marking_,
-                .max_state_bytes = max_postgresql_value};
+                .max_state_bytes = max_postgresql_value,
+                .lock_term = &main_->lock_term};
     }
     void use_view(ViewRequest const& request, ViewUsed done) override
     {

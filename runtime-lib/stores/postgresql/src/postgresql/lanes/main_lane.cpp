@@ -142,6 +142,7 @@ void MainLane::on_opened()
 
 void MainLane::on_reopened()
 {
+    lock_term = (lock_term | 1) + (session_.is_open() ? 1 : 0);
     server_->group->set_rows_failure(session_.is_open() ? "" : session_failure().text);
 }
 

@@ -35,6 +35,8 @@ public:
     /// Returns whether a query must wait for a listing, which carries a PrimaryProof.
     bool needs_proof() const;
 
+    std::atomic<std::uint32_t> lock_term{0}; ///< See `StoreFeatures`.
+
 private:
     MainLane(LaneContext& context, std::shared_ptr<RowServer> server, Tables tables)
         : Lane(context, std::move(server)), tables_(tables)
@@ -42,6 +44,7 @@ private:
 
     void on_opened() override;
     void on_reopened() override;
+    void on_closed() override { lock_term |= 1; }
     void check_periodically() override;
     Tables tables_of(Request const&) override { return tables_; }
     void run_transaction(Requests requests, StoredKeys const& keys, Locks locks) override;
