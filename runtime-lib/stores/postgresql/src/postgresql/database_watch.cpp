@@ -100,8 +100,8 @@ bool DatabaseWatch::try_raise(Session& session)
 {
     Pipeline& server = session.server();
     Duration const asked_at = time_since_boot();
-    auto const make_status_sql = [] {
-        return fmt::format("SELECT {}, {}", server_time_sql, is_synchronous_sql);
+    auto const make_status_sql = [&] {
+        return fmt::format("SELECT {}, {}", server_time_sql, session.access().synchronous_sql());
     };
     server.queue_cached("status", make_status_sql, {});
     if (count_ == 0) {
@@ -118,7 +118,9 @@ bool DatabaseWatch::try_raise(Session& session)
         return false;
     }
     count_ = results.back().number(0);
-    has_synchronous_standby_ = results.front().number(1) != 0 && session.waits_for_standby();
+    has_synchronous_standby_ =
+        results.front().number(1) != 0 && session.waits_for_standby() &&
+        server.query(session.access().was_replicated_sql().c_str()).number(0) != 0;
     return true;
 }
 

@@ -261,9 +261,10 @@ private:
         // Without a view of the standbys, the safe assumption is that there is one.
         char const* const has_standby = session_.access().sees_standbys ? has_standby_sql : "true";
         server.prepare("heartbeat", heartbeat_sql);
-        server.prepare("read_table",
-                       fmt::format(read_table_sql, is_synchronous_sql, has_standby).c_str());
-        server.prepare("is_synchronous", fmt::format("SELECT {}", is_synchronous_sql).c_str());
+        server.prepare(
+            "read_table",
+            fmt::format(read_table_sql, session_.access().synchronous_sql(), has_standby).c_str());
+        server.prepare("is_synchronous", session_.access().was_replicated_sql().c_str());
         server.run();
     }
 

@@ -31,7 +31,8 @@ ServerAccess ServerAccess::probe(Pipeline& server, bool has_seen_timeline)
 {
     auto const offers = [&](char const* sql) { return run_if_offered(server, sql).has_value(); };
     ServerAccess access{.sees_timeline = has_seen_timeline};
-    std::string const standbys = "SELECT EXISTS (SELECT FROM pg_stat_replication), ";
+    std::string const standbys =
+        "SELECT pg_current_wal_insert_lsn(), EXISTS (SELECT FROM pg_stat_replication), ";
     access.sees_standbys = offers((standbys + has_standby_sql).c_str());
     access.sees_locks =
         offers("SELECT EXISTS (SELECT FROM pg_locks), EXISTS (SELECT FROM pg_stat_activity)");
@@ -40,6 +41,20 @@ ServerAccess ServerAccess::probe(Pipeline& server, bool has_seen_timeline)
         access.sees_locks &&
         offers("SELECT pg_terminate_backend(pid) FROM generate_series(1, 0) AS pid");
     return access;
+}
+
+std::string ServerAccess::synchronous_sql() const
+{
+    return fmt::format("{} AND set_config('janus.lsn', {}, false) <> ''", is_synchronous_sql,
+                       sees_standbys ? "pg_current_wal_insert_lsn()::text" : "'0/0'");
+}
+
+// A role without pg_read_all_stats sees only that a sender exists.
+std::string ServerAccess::was_replicated_sql() const
+{
+    return fmt::format("SELECT {} AND {}", is_synchronous_sql, !sees_standbys ? "true" : R"(
+        EXISTS (SELECT FROM pg_stat_get_wal_senders() WHERE state IS NULL OR sync_priority > 0
+                AND write_lsn >= nullif(current_setting('janus.lsn', true), '')::pg_lsn))");
 }
 
 std::vector<std::string> ServerAccess::warnings() const

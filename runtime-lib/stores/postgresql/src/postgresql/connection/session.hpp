@@ -39,7 +39,8 @@ inline constexpr char const* has_standby_sql = R"(
 
 /// An SQL condition that holds if the server is set up to wait for a standby.
 inline constexpr char const* is_synchronous_sql =
-    "current_setting('synchronous_standby_names') <> ''";
+    "current_setting('synchronous_standby_names') <> '' AND current_setting('max_wal_senders') <> "
+    "'0'";
 
 /// Lists the internals that a session can use. A rented server may hide them: it revokes a
 /// privilege, lacks a function, or lets the function fail. The store works without each of them,
@@ -52,6 +53,10 @@ struct ServerAccess {
 
     /// Tries the internals other than the timeline. Throws PostgresError.
     static ServerAccess probe(Pipeline& server, bool has_seen_timeline);
+    /// Returns `is_synchronous_sql` for the end of a transaction, and a statement that yields after
+    /// the commit whether a standby has received it. The server shows the setting before it waits.
+    std::string synchronous_sql() const;
+    std::string was_replicated_sql() const;
     /// Returns a line for each missing internal, which names the guarantee that depends on it.
     std::vector<std::string> warnings() const;
 };
