@@ -15,6 +15,8 @@
 
 namespace janus {
 
+struct DecodeError;
+
 /// A sequence of bytes that prints as `b"…"`. It is a copy-on-write value, and copies may be used
 /// by different threads. A position out of bounds panics with P001.
 class Bytes : public Sequence<Bytes, std::uint8_t> {
@@ -63,8 +65,10 @@ public:
     /// Returns the number in the `width` bits (1 to 64) that start at bit `first`. Bit 0 is the
     /// most significant bit of the first byte, as in network protocols.
     std::int64_t bits(std::int64_t first, std::int64_t width) const;
+    /// Returns the same bytes as a string. Fails unless they are valid UTF-8.
+    Result<String, DecodeError> to_string() const;
     /// Decodes the bytes as UTF-8, and replaces each invalid byte with U+FFFD.
-    String to_string() const;
+    String to_string_lossy() const;
     /// Returns the bytes as a list.
     List<std::uint8_t> const& to_list() const { return bytes_; }
 

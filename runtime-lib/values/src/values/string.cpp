@@ -13,6 +13,7 @@
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
+#include <janus/values/errors/decode_error.hpp>
 #include <janus/values/errors/parse_error.hpp>
 #include <janus/values/memory/value_memory.hpp>
 #include <janus/values/text/characters.hpp>
@@ -624,15 +625,17 @@ bool Bytes::contains(Bytes const& part) const
     return view().find(part.view()) != std::string_view::npos;
 }
 
-String Bytes::to_string() const
+Result<String, DecodeError> Bytes::to_string() const
 {
-    std::string made;
-    for (std::string_view rest = view(); !rest.empty();) {
-        auto const next = detail::decode_utf8(rest);
-        detail::write_char(made, next.character);
-        rest.remove_prefix(next.size);
+    if (!detail::is_utf8(view())) {
+        return DecodeError{DecodeError::Invalid{{}, "the bytes are not valid UTF-8"}};
     }
-    return String(made);
+    return String(view());
+}
+
+String Bytes::to_string_lossy() const
+{
+    return String(detail::as_utf8(view()));
 }
 
 } // namespace janus

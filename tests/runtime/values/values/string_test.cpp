@@ -176,8 +176,9 @@ TEST_CASE("bytes are a value of bytes", "[values][bytes]")
     bytes.push(1);
     CHECK(copy.len() == 3);
     CHECK(copy[0] == 'h');
-    CHECK(bytes.slice(0, 2).to_string() == "Hi");
-    CHECK(copy.to_string() == "hi\xEF\xBF\xBD");
+    CHECK(*bytes.slice(0, 2).to_string() == "Hi");
+    CHECK(copy.to_string().is_error());
+    CHECK(copy.to_string_lossy() == "hi\xEF\xBF\xBD");
     CHECK(janus::to_text(copy) == "b\"hi\\xFF\"");
     CHECK((copy + copy).len() == 6);
     CHECK(copy.contains(Bytes("i\xFF")));

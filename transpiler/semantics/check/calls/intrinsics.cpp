@@ -232,6 +232,14 @@ Expr* Intrinsics::displayed(Expr* value)
     if (type->kind == TypeKind::function || type->kind == TypeKind::void_) {
         return fail(Code::S2001, value->span, "{} cannot be converted to a string", show(type));
     }
+    // The text of these results is never meant, and looks so similar that a test may miss it.
+    Function const* const callee =
+        value->kind == ExprKind::call ? as<Call>(*value).function : nullptr;
+    if (callee && !callee->module && type->kind == TypeKind::result &&
+        (callee->name == "to_string" || callee->cpp_name == "janus::join_paths")) {
+        return fail(diagnostic(Code::S2001, value->span, "this is a {}, not a string", show(type))
+                        .suggest("write `?` after it, or handle the error with `catch`"));
+    }
     return value;
 }
 

@@ -411,6 +411,13 @@ Expr* Coercions::mismatch(Expr* expression, TypeRef expected)
     } else if (!unwrap_help(from).empty() && is_coercible(from->arguments[0], to)) {
         problem.suggest(unwrap_help(from));
         parts_.jumps.offer_propagation(problem, *expression);
+    } else if (to->structure == environment_.builtins.string &&
+               from->structure == environment_.builtins.bytes) {
+        problem.suggest(
+            "write `.to_string()?` if the bytes are UTF-8, or encode them, as with `hex.encode`");
+    } else if (to->structure == environment_.builtins.bytes &&
+               from->structure == environment_.builtins.string) {
+        problem.suggest("write `.bytes()`");
     } else if (to->structure == environment_.builtins.string && from->kind != TypeKind::void_) {
         problem.suggest("to convert a value to a string, write `$\"{value}\"`");
         if (is_numeric(inference_.shown(from))) {

@@ -3,6 +3,7 @@
 // Await the tasks in an actor, a task or `main`; they do not block a worker while they wait.
 // Durations are rounded down to whole milliseconds.
 
+#include <janus/bytes.hpp>
 #include <janus/detail/values/components.hpp>
 #include <janus/hash_map.hpp>
 #include <janus/json.hpp>
@@ -25,6 +26,9 @@ struct HttpUpload {
     String filename;     ///< Without directories; it may be empty.
     String content_type; ///< `text/plain` if the client has named none.
     String content;      ///< The bytes of the file, which need not be UTF-8.
+
+    /// Returns `content` as bytes.
+    Bytes bytes() const { return content.bytes(); }
 
     friend bool operator==(HttpUpload const&, HttpUpload const&) = default;
     template <class Archive> void serialize(Archive& archive, unsigned)
@@ -57,6 +61,8 @@ struct HttpRequest {
     {
         return headers.get(name.to_ascii_lowercase());
     }
+    /// Returns `body` as bytes.
+    Bytes bytes() const { return body.bytes(); }
     /// Returns `client`.
     String address() const { return client; }
     /// Returns the decoded segments of the path, without the empty ones.
@@ -109,6 +115,8 @@ struct HttpResponse {
     {
         return headers.get(name.to_ascii_lowercase());
     }
+    /// Returns `body` as bytes.
+    Bytes bytes() const { return body.bytes(); }
     /// Returns a copy in which the header is set to `value`.
     HttpResponse with_header(String const& name, String const& value) const;
     /// Returns a copy that also sets a cookie. The value is percent-encoded, and `attributes` is
@@ -220,6 +228,10 @@ public:
     /// Writes a part, and waits until the operating system has accepted it. Fails if the client has
     /// disconnected or reads too slowly, or if the response has ended.
     NetTask<> write(String const& part) const;
+    NetTask<> write(std::same_as<Bytes> auto const& part) const
+    {
+        return write(String(part.view()));
+    }
 
     /// Returns the text that `println` shows.
     String to_text() const { return "Body"; }
@@ -300,6 +312,19 @@ JANUS_NEEDS_NET NetTask<HttpResponse> http_post(String url, String body,
                                                 String content_type = "text/plain; charset=utf-8",
                                                 HttpClientOptions options = {});
 
+/// These two send bytes.
+NetTask<HttpResponse> http_request(String method, String url, std::same_as<Bytes> auto const& body,
+                                   HttpClientOptions options = {})
+{
+    return http_request(method, url, String(body.view()), std::move(options));
+}
+NetTask<HttpResponse> http_post(String url, std::same_as<Bytes> auto const& body,
+                                String content_type = "application/octet-stream",
+                                HttpClientOptions options = {})
+{
+    return http_post(url, String(body.view()), content_type, std::move(options));
+}
+
 /// A handle of a streamed request. Call `write`, `response` and `read` in this order, from one task
 /// at a time. Each of them fails like `http_request`.
 class HttpCall {
@@ -313,10 +338,16 @@ public:
 
     /// Sends a part of the request body.
     NetTask<> write(String const& part) const;
+    NetTask<> write(std::same_as<Bytes> auto const& part) const
+    {
+        return write(String(part.view()));
+    }
     /// Ends the request, and yields the status and headers of the response with an empty body.
     NetTask<HttpResponse> response() const;
     /// Yields the next part of the response body, or null at its end.
     NetTask<Option<String>> read() const;
+    /// Works like `read`, and yields bytes.
+    NetTask<Option<Bytes>> read_bytes() const;
 
     /// Returns the text that `println` shows.
     String to_text() const { return "Call"; }
@@ -363,6 +394,13 @@ JANUS_NEEDS_NET NetTask<NetSocket> http_connect(String url, NetAccept accept,
 JANUS_NEEDS_NET HttpResponse
 http_response(std::int64_t status, String const& body = {},
               String const& content_type = "text/plain; charset=utf-8");
+
+/// Returns a response whose body is bytes.
+HttpResponse http_response(std::int64_t status, std::same_as<Bytes> auto const& body,
+                           String const& content_type = "application/octet-stream")
+{
+    return http_response(status, String(body.view()), content_type);
+}
 
 /// Returns a response whose body is `value` as JSON.
 template <class T> HttpResponse http_json(T const& value, std::int64_t status = 200)

@@ -773,6 +773,17 @@ NetTask<Option<String>> HttpCall::read() const
     return detail::as_result(detail::step_of<Option<String>>(exchange_, &detail::next_part));
 }
 
+NetTask<Option<Bytes>> HttpCall::read_bytes() const
+{
+    return [](NetTask<Option<String>> reading) -> NetTask<Option<Bytes>> {
+        Result<Option<String>, NetError> part = co_await reading;
+        if (part.is_error()) {
+            co_return std::move(part).failure();
+        }
+        co_return part->is_some() ? Option<Bytes>((*part)->bytes()) : Option<Bytes>();
+    }(read());
+}
+
 NetTask<Option<HttpEvent>> HttpEventSource::next() const
 {
     return detail::as_result(detail::EventSubscription::next(subscription_));
