@@ -4,6 +4,7 @@
 #include "driver/disk.hpp"
 #include "driver/import_path.hpp"
 #include "packages/git.hpp"
+#include "source/utf8.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -283,6 +284,9 @@ toml::table parse_file(std::string const& path, std::string_view shown_name)
         throw ProjectError(fmt::format("cannot read '{}'; it is not a regular file, or its "
                                        "permissions forbid it",
                                        shown_name));
+    }
+    if (auto const problem = source::encoding_problem(*text); !problem.empty()) {
+        throw ProjectError(fmt::format("cannot read '{}': {}", shown_name, problem));
     }
     try {
         return toml::parse(*text, shown_name);

@@ -12,6 +12,9 @@ namespace janus::source {
 /// Returns the offset of the first byte that does not belong to valid UTF-8, if there is one.
 [[nodiscard]] std::optional<std::size_t> find_invalid_utf8(std::string_view text) noexcept;
 
+/// Returns a clause such as "it is UTF-16; save it as UTF-8" if the first bytes show that, or "".
+[[nodiscard]] std::string_view encoding_problem(std::string_view text);
+
 /// Returns `text` with U+FFFD in place of each byte that does not belong to valid UTF-8.
 [[nodiscard]] std::string as_utf8(std::string_view text);
 

@@ -225,7 +225,12 @@ std::string_view Builder::string_value(std::uint32_t token)
     std::uint32_t const begin = span(token).begin;
     if (is(token, T::string_multi_line)) {
         bool const closed = whole.size() >= 6;
-        return whole.substr(3, closed ? whole.size() - 6 : whole.size() - 3);
+        // A checkout on Windows must not change the value.
+        std::string value(whole.substr(3, closed ? whole.size() - 6 : whole.size() - 3));
+        for (std::size_t at = 0; (at = value.find("\r\n", at)) != value.npos; ++at) {
+            value.erase(at, 1);
+        }
+        return arena_.text(value);
     }
     auto const quote = static_cast<std::uint32_t>(whole.find('"'));
     whole.remove_prefix(quote + 1);
@@ -361,7 +366,7 @@ Escape read_escape(std::string_view text)
 /// Returns the value of the text between quotes. Text without escapes is not copied.
 std::string_view Builder::unescape(std::string_view text, std::uint32_t offset, bool interpolated)
 {
-    bool const plain = text.find('\\') == std::string_view::npos &&
+    bool const plain = text.find_first_of("\\\r") == std::string_view::npos &&
                        (!interpolated || text.find_first_of("{}") == std::string_view::npos);
     if (plain) {
         return text;
@@ -384,7 +389,7 @@ std::string_view Builder::unescape(std::string_view text, std::uint32_t offset, 
         }
         bool const doubled = interpolated && (character == '{' || character == '}') &&
                              at + 1 < text.size() && text[at + 1] == character;
-        value += character;
+        value += text.substr(at).starts_with("\r\n") ? "" : text.substr(at, 1);
         at += doubled ? 2 : 1;
     }
     return arena_.text(value);

@@ -214,6 +214,10 @@ private:
 
     bool check_text()
     {
+        if (auto const problem = source::encoding_problem(text_); !problem.empty()) {
+            report(Code::L0007, 0, 1, fmt::format("cannot read this file: {}", problem));
+            return false;
+        }
         if (auto const nul = text_.find('\0'); nul != std::string_view::npos) {
             auto const at = static_cast<std::uint32_t>(nul);
             report(Code::L0001, at, at + 1,

@@ -16,6 +16,7 @@
 
 #include "program/declared_options.hpp"
 #include "values/error_text.hpp"
+#include "values/utf8.hpp"
 
 namespace janus::detail {
 
@@ -34,6 +35,9 @@ std::string read_config_text(std::string const& path)
                               : fmt::format("cannot read '{}': {}", path, reason));
     }
     text.resize(static_cast<std::size_t>(file.gcount()));
+    if (std::string_view const problem = encoding_problem(text); !problem.empty()) {
+        throw ConfigError(fmt::format("cannot read '{}': {}", path, problem));
+    }
     return text;
 }
 

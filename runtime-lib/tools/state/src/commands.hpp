@@ -7,6 +7,7 @@
 
 #include "open_store.hpp"
 #include "schema/state_json.hpp"
+#include "values/utf8.hpp"
 
 namespace janus::tool {
 

@@ -35,15 +35,20 @@ namespace janus::tool {
 namespace {
 
 json::array schemas_in(std::string const& path)
-try {
+{
     std::ifstream file(path);
-    json::array all = parse(std::string(std::istreambuf_iterator<char>(file), {})).as_array();
-    if (!std::ranges::all_of(all,
-                             [](json::value const& one) { return Schema{one}.has_messages(); })) {
-        throw Problem("it describes no messages");
+    std::string const text(std::istreambuf_iterator<char>(file), {});
+    if (auto const problem = detail::encoding_problem(text); !problem.empty()) {
+        throw Problem(fmt::format("cannot read '{}': {}", path, problem));
     }
-    return all;
-} catch (std::exception const&) {
+    try {
+        json::array all = parse(text).as_array();
+        if (std::ranges::all_of(
+                all, [](json::value const& one) { return Schema{one}.has_messages(); })) {
+            return all;
+        }
+    } catch (std::exception const&) { // reported below
+    }
     throw Problem(
         fmt::format("'{}' is neither a Janus file nor the output of `janusc schema show`", path));
 }

@@ -198,6 +198,9 @@ private:
         std::size_t count = 0;
         std::uint64_t identity = 0;
         for (std::string text; try_read_line(file_.get(), text); ++count) {
+            if (auto const problem = detail::encoding_problem(text); !problem.empty()) {
+                throw Problem(fmt::format("cannot read '{}': {}", path_, problem));
+            }
             StoreKey key;
             StoreRow row;
             try {

@@ -19,6 +19,7 @@
 #include <janus/json.hpp>
 
 #include "values/assertion.hpp"
+#include "values/utf8.hpp"
 #include "wire/wire_values.hpp"
 #include "json/json_reader.hpp"
 
@@ -220,6 +221,7 @@ private:
 std::shared_ptr<JsonNode const> read_json(std::string_view text, std::size_t& read,
                                           boost::system::error_code& error)
 {
+    text = without_byte_order_mark(text);
     auto const document = std::make_shared<JsonDocument>();
     boost::json::parse_options options;
     options.max_depth = max_json_depth;
@@ -341,8 +343,9 @@ Result<JsonValue, JsonError> JsonValue::parse(std::string_view text)
     JsonValue made;
     made.value_ = detail::read_json(text, read, error);
     if (error) {
-        return JsonError{
-            JsonError::Syntax{static_cast<std::int64_t>(read), String(error.message())}};
+        std::string const problem(detail::encoding_problem(text));
+        return JsonError{JsonError::Syntax{static_cast<std::int64_t>(read),
+                                           String(problem.empty() ? error.message() : problem)}};
     }
     return made;
 }

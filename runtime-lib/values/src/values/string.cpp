@@ -471,7 +471,7 @@ Option<String> String::strip_suffix(std::string_view suffix) const
 List<String> String::lines() const
 {
     List<String> made;
-    std::string_view rest = view();
+    std::string_view rest = detail::without_byte_order_mark(view());
     while (!rest.empty()) {
         std::size_t const at = rest.find('\n');
         std::string_view line = rest.substr(0, at);

@@ -101,6 +101,14 @@ std::string as_utf8(std::string_view text)
     return made;
 }
 
+std::string_view encoding_problem(std::string_view text)
+{
+    if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) {
+        return "it is UTF-16; save it as UTF-8";
+    }
+    return text.starts_with("\x1F\x8B") ? "it is compressed with gzip; unpack it" : "";
+}
+
 bool is_utf8(std::string_view text) noexcept
 {
     auto const beyond_ascii =

@@ -24,6 +24,15 @@ bool is_utf8(std::string_view text) noexcept;
 /// Returns the text with U+FFFD in place of each invalid byte.
 std::string as_utf8(std::string_view text);
 
+/// Returns the text without the byte order mark that Windows puts before UTF-8.
+inline std::string_view without_byte_order_mark(std::string_view text)
+{
+    return text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0);
+}
+
+/// Returns a clause such as "it is UTF-16; save it as UTF-8" if the first bytes show that, or "".
+std::string_view encoding_problem(std::string_view text);
+
 /// Selects how a control character such as a newline is written. The columns of stored rows use
 /// `numeric`, because their bytes must not differ between versions.
 enum class ControlEscapes : std::uint8_t { shortest, numeric };

@@ -15,6 +15,7 @@
 #include "actor/pledge.hpp"
 #include "message/runtime.hpp"
 #include "seams/lock.hpp"
+#include "values/utf8.hpp"
 
 namespace janus {
 
@@ -25,6 +26,25 @@ detail::FileSystem& detail::file_system() noexcept
 }
 
 using detail::file_system;
+
+namespace {
+
+Result<std::string, IoError> read_text(detail::FileSystem& files, std::string const& path)
+{
+    Result<std::string, IoError> content = files.read(path);
+    if (content.is_ok() && !detail::is_utf8(*content)) {
+        std::string_view const problem = detail::encoding_problem(*content);
+        return IoError{IoError::Other{
+            String(fmt::format("cannot read '{}' as text: {}, or use `fs.read_bytes`", path,
+                               problem.empty() ? "it is not UTF-8; convert it" : problem))}};
+    }
+    if (content.is_ok()) {
+        content->erase(0, content->size() - detail::without_byte_order_mark(*content).size());
+    }
+    return content;
+}
+
+} // namespace
 
 // The state that all copies of one open file share.
 struct File::State {
@@ -43,7 +63,7 @@ Result<File, IoError> File::open(detail::FileSystem& files, std::string path, st
     made.state_->path = path;
     made.state_->writes = mode != "r";
     if (mode == "r") {
-        Result<std::string, IoError> content = files.read(path);
+        Result<std::string, IoError> content = read_text(files, path);
         if (content.is_error()) {
             return std::move(content).failure();
         }
@@ -102,7 +122,8 @@ IoTask<Option<String>> File::read_line() const
         }
         std::size_t const end = std::min(rest.find('\n'), rest.size());
         state->position += std::min(end + 1, rest.size());
-        return Option<String>(String(rest.substr(0, end)));
+        std::string_view const text = rest.substr(0, end);
+        return Option<String>(String(text.substr(0, end - (text.ends_with('\r') ? 1 : 0))));
     });
     Line line = co_await work;
     co_return line;
@@ -150,7 +171,7 @@ IoTask<String> read_file(String path, Allocator)
     detail::require(Pledge::fs_read);
     auto work =
         spawn_blocking([&files = file_system(), path = path.to_std()]() -> Result<String, IoError> {
-            Result<std::string, IoError> content = files.read(path);
+            Result<std::string, IoError> content = read_text(files, path);
             if (content.is_error()) {
                 return std::move(content).failure();
             }
@@ -298,7 +319,7 @@ Task<Option<String>> next_line()
         if (line.ends_with('\r')) {
             line.pop_back();
         }
-        return String(line);
+        return String(detail::without_byte_order_mark(line));
     });
     Option<String> line = co_await work;
     co_return line;
