@@ -45,7 +45,13 @@ std::string text_log_line(LogFormat format, std::string_view text)
     std::string const ids =
         span ? fmt::format(" trace_id={} span_id={}", span->trace_id_text(), span->span_id_text())
              : std::string();
-    return fmt::format("{}{}{}\n", format == LogFormat::timed ? log_time_prefix() : "", text, ids);
+    std::string line = format == LogFormat::timed ? log_time_prefix() : "";
+    // Only the frames of a backtrace get lines of their own.
+    for (std::size_t end = 0; (end = text.find("\n    at ")) != text.npos;) {
+        line += escape_controls(text.substr(0, end)) + '\n';
+        text.remove_prefix(end + 1);
+    }
+    return fmt::format("{}{}{}\n", line, escape_controls(text), ids);
 }
 
 std::string json_log_line(LogLevel level, std::string_view message, std::string_view fields)

@@ -245,7 +245,7 @@ std::string text_of(json::value const& value)
 {
     std::string const text = detail::as_utf8(json::serialize(value));
     auto const again = JsonValue::parse(text);
-    return again.is_ok() ? again->to_text().to_std() : text;
+    return detail::escape_controls(again.is_ok() ? again->to_text().to_std() : text);
 }
 
 Layout layout_of(json::value const& written)

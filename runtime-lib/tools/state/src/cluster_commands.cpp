@@ -29,9 +29,10 @@ int print_rows(Command const& command, std::vector<json::object> rows)
     for (json::object& row : rows) {
         for (auto& cell : row) {
             std::string const key(cell.key());
-            std::string const text = &row == &rows.front()      ? key
-                                     : cell.value().is_string() ? string_of(cell.value())
-                                                                : text_of(cell.value());
+            std::string const text = &row == &rows.front() ? key
+                                     : cell.value().is_string()
+                                         ? detail::escape_controls(string_of(cell.value()))
+                                         : text_of(cell.value());
             cell.value() = text.empty() ? "-" : text;
             widths[key] = std::max(widths[key], text.size() + 2);
         }
@@ -126,7 +127,9 @@ std::vector<std::string> problems_of(ClusterView const& view, OpenStore& store,
 void print_problems(std::vector<std::string> const& problems, bool as_json)
 {
     for (std::string const& problem : problems) {
-        std::cout << (as_json ? text_of(json::object{{"problem", problem}}) : problem) << '\n';
+        std::cout << (as_json ? text_of(json::object{{"problem", problem}})
+                              : detail::escape_controls(problem))
+                  << '\n';
     }
 }
 

@@ -201,7 +201,9 @@ std::string words_of(json::value const& key)
 {
     std::string line;
     for (json::value const& part : key.is_array() ? key.as_array() : json::array(1, key)) {
-        line += '\t' + (part.is_string() ? string_of(part) : text_of(part));
+        std::string const text = text_of(part);
+        bool const is_plain = part.is_string() && text.find('\\') == text.npos;
+        line += '\t' + (is_plain ? string_of(part) : text);
     }
     return line.erase(0, 1);
 }

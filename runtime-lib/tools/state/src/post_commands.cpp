@@ -64,9 +64,10 @@ void print_post(Command const& command, StoreKey const& sender, PostNumber numbe
         return;
     }
     std::cout << fmt::format("{} {} {}: {} to {} {}{}{}{}\n", sender.type, text_of(from),
-                             digits_of(number), message, receiver, text_of(to),
-                             post.is_recalled ? ", recalled" : "",
-                             error.empty() ? "" : ", returned with " + error,
+                             digits_of(number), detail::escape_controls(message), receiver,
+                             text_of(to), post.is_recalled ? ", recalled" : "",
+                             error.empty() ? ""
+                                           : ", returned with " + detail::escape_controls(error),
                              post.crashes == 0 ? "" : fmt::format(", crashes: {}", post.crashes));
 }
 

@@ -27,7 +27,8 @@ void list_quarantined(Command const& command)
             std::string const work = entry.text.to_std();
             std::cout << (command.as_json
                               ? text_of({{"id", entry.id()}, {"work", work}, {"at_ms", entry.at}})
-                              : fmt::format("{}: {}. {}", entry.id(), work, entry.advice()))
+                              : fmt::format("{}: {}. {}", entry.id(), detail::escape_controls(work),
+                                            entry.advice()))
                       << '\n';
         }
     }

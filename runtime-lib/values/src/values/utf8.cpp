@@ -109,6 +109,21 @@ std::string_view encoding_problem(std::string_view text)
     return text.starts_with("\x1F\x8B") ? "it is compressed with gzip; unpack it" : "";
 }
 
+std::string escape_controls(std::string_view text)
+{
+    std::string made;
+    for (Decoded next{}; !text.empty(); text.remove_prefix(next.size)) {
+        next = decode_utf8(text);
+        auto const code = static_cast<std::uint32_t>(next.character);
+        if ((code >= ' ' && code < 0x7F) || code >= 0xA0 || code == '\t') {
+            made += next.valid ? text.substr(0, next.size) : "\uFFFD";
+        } else {
+            made += code == '\n' ? "\\n" : fmt::format("\\u{:04x}", code);
+        }
+    }
+    return made;
+}
+
 bool is_utf8(std::string_view text) noexcept
 {
     auto const beyond_ascii =

@@ -33,6 +33,10 @@ inline std::string_view without_byte_order_mark(std::string_view text)
 /// Returns a clause such as "it is UTF-16; save it as UTF-8" if the first bytes show that, or "".
 std::string_view encoding_problem(std::string_view text);
 
+/// Returns the text with a JSON escape for each control character other than a tab, so that it can
+/// neither begin a line nor command a terminal.
+std::string escape_controls(std::string_view text);
+
 /// Selects how a control character such as a newline is written. The columns of stored rows use
 /// `numeric`, because their bytes must not differ between versions.
 enum class ControlEscapes : std::uint8_t { shortest, numeric };

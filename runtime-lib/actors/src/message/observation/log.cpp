@@ -87,7 +87,7 @@ void write(LogLevel level, std::string_view message, Fields fields)
         return output().error(detail::json_log_line(level, message, members));
     }
     std::string line(labels[static_cast<std::size_t>(level)]);
-    line += message;
+    line += detail::escape_controls(message);
     for (Field const& field : fields) {
         line += ' ';
         line += field.key;
