@@ -80,6 +80,10 @@ template <> inline constexpr bool is_builtin_record<Arena> = true;
 /// Opens a file. Mode `r` reads the whole file into memory, `w` creates or truncates the file, and
 /// `a` appends to it. Any other mode fails with `Other`.
 IoTask<File> open_file(String path, String mode = "r");
+/// Returns the path of `part` inside `folder`. Fails with `Denied` if the part is absolute or leads
+/// out of the folder. It does not look at the disk, so it knows no symbolic links.
+Result<String, IoError> join_paths(String const& folder, String const& part);
+
 /// Yields the content of a file as a string.
 JANUS_NEEDS_STDLIB IoTask<String> read_file(String path, Allocator = {});
 /// Yields the content of a file as bytes.

@@ -360,11 +360,6 @@ String fs_getcwd()
     return String(std::filesystem::current_path(error).string());
 }
 
-String fs_path_join(String const& a, String const& b)
-{
-    return String((std::filesystem::path(a.to_std()) / b.to_std()).string());
-}
-
 String fs_path_extension(String const& path)
 {
     return String(std::filesystem::path(path.to_std()).extension().string());

@@ -3,6 +3,7 @@
 #include <janus/files.hpp>
 
 #include <cstdio>
+#include <filesystem>
 #include <string>
 #include <utility>
 
@@ -165,6 +166,16 @@ String File::to_text() const
 }
 
 // -- whole files, directories and standard input
+
+Result<String, IoError> join_paths(String const& folder, String const& part)
+{
+    std::filesystem::path const inner = std::filesystem::path(part.view()).lexically_normal();
+    if (inner.has_root_path() || (!inner.empty() && *inner.begin() == "..") ||
+        part.view().find('\0') != std::string_view::npos) {
+        return IoError{IoError::Denied{}};
+    }
+    return String((std::filesystem::path(folder.view()) / inner).string());
+}
 
 IoTask<String> read_file(String path, Allocator)
 {

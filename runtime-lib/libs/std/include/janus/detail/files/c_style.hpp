@@ -83,7 +83,6 @@ std::int32_t fs_dir_entry_name_len(std::int32_t directory);
 std::int32_t fs_dir_entry_is_dir(std::int32_t directory);
 std::int32_t fs_dir_close(std::int32_t directory);
 String fs_getcwd();
-String fs_path_join(String const& a, String const& b);
 // Returns the extension with its dot, or an empty string.
 String fs_path_extension(String const& path);
 String fs_path_basename(String const& path);
