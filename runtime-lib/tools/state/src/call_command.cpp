@@ -451,8 +451,9 @@ CallMessage encode_call(Schema const& grain, std::span<std::string const> words,
 CallProblem problem_of(AskError const& error)
 {
     if (which(error) == AskError::Case::Failed) {
-        return {CallExit::handler_failed, fmt::format("the handler replied with an error: {}",
-                                                      detail::error_with_details(error))};
+        return {CallExit::handler_failed,
+                fmt::format("the handler replied with an error: {}",
+                            detail::escape_controls(detail::error_with_details(error)))};
     }
     if (which(error) == AskError::Case::ActorCrashed) {
         return {CallExit::handler_failed,

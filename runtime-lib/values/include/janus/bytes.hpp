@@ -11,11 +11,10 @@
 #include <janus/string.hpp>
 #include <janus/values/collections/index.hpp>
 #include <janus/values/comparison/hash.hpp>
+#include <janus/values/errors/decode_error.hpp>
 #include <janus/values/optimisations/reuse.hpp>
 
 namespace janus {
-
-struct DecodeError;
 
 /// A sequence of bytes that prints as `b"…"`. It is a copy-on-write value, and copies may be used
 /// by different threads. A position out of bounds panics with P001.

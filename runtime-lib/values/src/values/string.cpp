@@ -13,7 +13,6 @@
 #include <janus/option.hpp>
 #include <janus/result.hpp>
 #include <janus/string.hpp>
-#include <janus/values/errors/decode_error.hpp>
 #include <janus/values/errors/parse_error.hpp>
 #include <janus/values/memory/value_memory.hpp>
 #include <janus/values/text/characters.hpp>

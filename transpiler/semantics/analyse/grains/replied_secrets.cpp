@@ -1,4 +1,4 @@
-// Follows each `@secret` through the program, so that none reaches a client of an exposed grain.
+// Follows each `@secret` through the program, so that no exposed grain or `http.json` sends it.
 // docs/guides/settings.md lists what counts as derived from a secret.
 //
 // A taint analysis of the whole program, which ignores the order of statements. Each variable, each
@@ -724,8 +724,7 @@ namespace janus::semantics {
 
 void check_replied_secrets(Program& program, Diagnostics& diagnostics)
 {
-    auto const is_exposed = [](Actor const& actor) { return !actor.exposed.empty(); };
-    if (std::ranges::none_of(program.actors, is_exposed) || !taint::declares_secret(program)) {
+    if (!taint::declares_secret(program)) {
         return;
     }
     taint::FlowState flow{program};
@@ -749,9 +748,10 @@ void check_replied_secrets(Program& program, Diagnostics& diagnostics)
         taint::Evaluator{flow, *flow.queue.front()}.run();
     }
     for (auto const& [place, leak] : flow.leaks) {
-        auto problem = diagnostic(Code::S8002, leak.span,
-                                  "the reply to `{}` may show the secret `{}` to a client",
-                                  leak.exposed->name, leak.origin.name);
+        auto problem = diagnostic(
+            Code::S8002, leak.span, "{} may show the secret `{}` to a client",
+            leak.exposed ? fmt::format("the reply to `{}`", leak.exposed->name) : "`http.json`",
+            leak.origin.name);
         problem.at(leak.origin.span, "marked as `@secret` here");
         if (leak.origin.copy) {
             problem.at(leak.origin.copied_at,

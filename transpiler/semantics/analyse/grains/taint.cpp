@@ -426,6 +426,12 @@ Value Calls::call_any(Value const& function, Expr const& site, std::vector<Value
 Value Calls::call(Callable callee, Expr const& site, std::vector<Value>& arguments)
 {
     Function const& function = *callee.function;
+    if (function.cpp_name == "janus::http_json" && !arguments.empty()) {
+        if (auto const origin = as_read_by(function, 0, arguments[0]).any_secret()) {
+            flow_.leaks.try_emplace({site.span.file, site.span.begin},
+                                    FlowState::Leak{site.span, nullptr, *origin});
+        }
+    }
     Value result = function.body ? call_body(callee, &site, arguments) : Value();
     if (function.result &&
         (is_native(function) || (is_trait_method(function) && !function.module))) {

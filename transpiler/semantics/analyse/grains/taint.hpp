@@ -172,7 +172,7 @@ class FlowState {
 public:
     struct Leak {
         Span span;
-        Case const* exposed;
+        Case const* exposed; ///< Is null for `http.json`.
         Origin origin;
     };
 

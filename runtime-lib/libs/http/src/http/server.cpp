@@ -371,6 +371,8 @@ private:
     {
         identify_client(reader.message);
         is_http_1_0_ = reader.version < 11;
+        is_https_ = reader.message.scheme == "https" ||
+                    has_token(reader.message.headers.get("x-forwarded-proto"), "https");
         is_head_ = reader.message.method == "HEAD";
         has_no_length_ = !reader.chunked() && !reader.content_length();
         auto& headers = reader.message.headers;
@@ -469,13 +471,19 @@ private:
     }
 
     // A forwarded response has the headers of another connection (RFC 9110, section 7.6.1).
-    static void append_fields(std::string& out, HttpResponse const& response)
+    void append_fields(std::string& out, HttpResponse const& response) const
     {
         HashMap<String, String> headers = response.headers;
         for (char const* const name : {"connection", "keep-alive"}) {
             if (!headers.contains("upgrade") && headers.contains(name)) {
                 headers.remove(String(name));
             }
+        }
+        if (Option<String> const cookies = is_https_ ? response.header("set-cookie") : none) {
+            auto const secured = [](String const& cookie) {
+                return has_token(cookie.replace(";", ","), "secure") ? cookie : cookie + "; Secure";
+            };
+            headers.set("set-cookie", cookies->split("\n").map(secured).join("\n"));
         }
         append_headers(out, headers);
     }
@@ -546,6 +554,7 @@ private:
     Client client_;
     std::optional<MessageMemory> body_memory_;
     bool is_http_1_0_ = false;
+    bool is_https_ = false; // a false claim of that harms only the client that makes it
     bool is_head_ = false;
     bool has_no_length_ = false;
     bool keeps_alive_ = false;
