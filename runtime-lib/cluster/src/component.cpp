@@ -38,7 +38,7 @@ std::vector<OptionSpec> describe_cluster_options(Options& options)
          "address at which other nodes reach this node", &cluster.advertise, &address_problem},
         {joining_position, "--tls", "FOLDER",
          "holds ca.pem, node.pem, node.key or ca.crt, tls.crt, tls.key", &cluster.tls},
-        {joining_position, "--insecure", "", "allow other machines to connect without TLS",
+        {joining_position, "--insecure", "", "let other machines and users connect without TLS",
          &cluster.insecure},
         {joining_position, "--offers", "NAMES", "comma-separated capabilities for @requires",
          &cluster.offers},

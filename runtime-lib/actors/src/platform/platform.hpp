@@ -143,6 +143,9 @@ void enable_keepalive(int socket, Duration idle, Duration interval) noexcept;
 void limit_retransmission(int socket, Duration timeout) noexcept;
 /// Returns how many bytes the system still holds for sending, or 0 if that is unknown.
 std::size_t unacknowledged_bytes(int socket) noexcept;
+/// Returns whether the other end of a connection on this machine may belong to a user other than
+/// this process's or root. Returns false if the system cannot tell the users of sockets.
+bool is_from_other_user(int socket) noexcept;
 /// Sends a reset at once. The descriptor stays open, and reading or writing it fails. The caller
 /// must cancel the waits for the descriptor.
 void reset_connection(int socket) noexcept;

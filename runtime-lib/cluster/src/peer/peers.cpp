@@ -58,6 +58,9 @@ public:
     void close_probe_connections() { probers_.clear(); }
 
 private:
+    static constexpr char const* other_user_text =
+        "the node belongs to another user; use --tls, or start it with --insecure";
+
     // The state of an accepted stream, which its read callback owns.
     struct Incoming {
         struct Unauthenticated {};
@@ -150,6 +153,9 @@ private:
             return refuse(Rejected::unauthenticated,
                           "it does not come from a Janus node, or only the other side uses --tls");
         }
+        if (!peers_.admits_other_users && stream.is_from_other_user()) {
+            return refuse(Rejected::unauthenticated, other_user_text);
+        }
         if (stream.has_client_certificate()) {
             return refuse(Rejected::unauthenticated,
                           "it claims to come from a member, but has the certificate of a client");
@@ -187,7 +193,9 @@ private:
     {
         LinkConnection connection{std::move(stream), incoming.number, std::move(incoming.reader)};
         Hello reply{.cluster = String(peers_.cluster()), .node = peers_.self()};
-        reply.refusal = String(reason_to_refuse_client(hello));
+        reply.refusal = String(!peers_.admits_other_users && connection.stream->is_from_other_user()
+                                   ? other_user_text
+                                   : reason_to_refuse_client(hello));
         if (!reply.refusal.is_empty()) {
             peers_.rejections().add(Rejected::unauthenticated,
                                     fmt::format("a client is refused: {}", reply.refusal.view()));

@@ -41,6 +41,7 @@ public:
     /// Accepts other nodes and clients at the address, and returns the bound address; see
     /// `Net::listen`.
     std::string listen(std::string const& address);
+    bool admits_other_users = false; ///< Of this machine, without TLS. Set it before `listen`.
 
     // -- membership, on the network thread
 

@@ -88,6 +88,7 @@ Member ClusterNetwork::listen(Peers& peers, GrainHost& host) const
 {
     ClusterOptions const& given = options_.cluster;
     bool const is_on_one_machine = !is_remote_store(options_.store);
+    peers.admits_other_users = given.insecure;
     std::string const bound = peers.listen(!given.listen.empty() ? given.listen
                                            : is_on_one_machine   ? "127.0.0.1:0"
                                                                  : "[::]:7470");

@@ -167,6 +167,7 @@ public:
     }
 
     std::string other_address() const { return text_of(other_end_); }
+    bool is_from_other_user() const { return platform::is_from_other_user(handle_); }
 
     std::function<void()> all_sent;
     std::atomic<int> error{0};
@@ -336,6 +337,7 @@ public:
         return connection_->error == 0 ? "" : std::generic_category().message(connection_->error);
     }
     std::string other_address() override { return connection_->other_address(); }
+    bool is_from_other_user() override { return connection_->is_from_other_user(); }
 
 private:
     std::shared_ptr<TcpConnection> const connection_;

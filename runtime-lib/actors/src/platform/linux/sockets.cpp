@@ -1,8 +1,13 @@
 // TCP sockets and sets of sockets on Linux.
 
 #include <array>
+#include <cerrno>
 #include <cstdint>
+#include <cstring>
 
+#include <linux/inet_diag.h>
+#include <linux/netlink.h>
+#include <linux/sock_diag.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -36,6 +41,46 @@ std::size_t unacknowledged_bytes(int socket) noexcept
     int bytes = 0;
     ::ioctl(socket, TIOCOUTQ, &bytes);
     return static_cast<std::size_t>(bytes);
+}
+
+// Looks the other end up as `ss` does; see sock_diag(7). A closed socket has no inode and no user.
+bool is_from_other_user(int socket) noexcept
+{
+    struct {
+        nlmsghdr head;
+        inet_diag_req_v2 query;
+    } request{{sizeof request, SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST, 0, 0},
+              {0, IPPROTO_TCP, 0, 0, ~0U, {}}};
+    inet_diag_sockid& id = request.query.id;
+    auto const fill = [&](auto get_name, void* address, __be16& port) {
+        sockaddr_in6 name{};
+        socklen_t size = sizeof name;
+        bool const is_known = get_name(socket, reinterpret_cast<sockaddr*>(&name), &size) == 0;
+        bool const is_v6 = name.sin6_family == AF_INET6; // else the address follows the port
+        request.query.sdiag_family = is_v6 ? AF_INET6 : AF_INET;
+        port = name.sin6_port;
+        std::memcpy(address, is_v6 ? static_cast<void*>(&name.sin6_addr) : &name.sin6_flowinfo,
+                    is_v6 ? 16 : 4);
+        return is_known;
+    };
+    if (!fill(&::getpeername, id.idiag_src, id.idiag_sport) ||
+        !fill(&::getsockname, id.idiag_dst, id.idiag_dport)) {
+        return true;
+    }
+    id.idiag_cookie[0] = id.idiag_cookie[1] = INET_DIAG_NOCOOKIE;
+    int const kernel = ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
+    if (kernel < 0) {
+        return errno == EMFILE || errno == ENFILE;
+    }
+    struct {
+        nlmsghdr head;
+        inet_diag_msg found;
+    } reply{};
+    ::send(kernel, &request, sizeof request, 0);
+    ::recv(kernel, &reply, sizeof reply, MSG_DONTWAIT);
+    ::close(kernel);
+    return reply.head.nlmsg_type != SOCK_DIAG_BY_FAMILY || reply.found.idiag_inode == 0 ||
+           (reply.found.idiag_uid != 0 && reply.found.idiag_uid != ::geteuid());
 }
 
 // Connecting to no address dissolves the connection, which is safe while another thread reads.

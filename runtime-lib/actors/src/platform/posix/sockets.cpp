@@ -34,6 +34,11 @@ void allow_nonblocking_calls(int socket) noexcept
     ::fcntl(socket, F_SETFL, ::fcntl(socket, F_GETFL) | O_NONBLOCK);
 }
 
+bool is_from_other_user(int) noexcept
+{
+    return false;
+}
+
 void enable_keepalive(int socket, [[maybe_unused]] Duration idle,
                       [[maybe_unused]] Duration interval) noexcept
 {

@@ -60,6 +60,8 @@ public:
     virtual bool may_be_truncated() { return false; }
     // Returns the address of the peer.
     virtual std::string other_address() = 0;
+    // Implements `platform::is_from_other_user` for a stream without TLS.
+    virtual bool is_from_other_user() { return false; }
     // Returns whether the other side has a certificate that allows it to be only a client. Call it
     // after the first bytes have arrived.
     virtual bool has_client_certificate() { return false; }
