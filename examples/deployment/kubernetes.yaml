@@ -60,6 +60,7 @@ spec:
             requests: { cpu: 500m, memory: 512Mi }
             limits: { memory: 512Mi }
           env:
+            - { name: SHOP_ADDRESS, value: "::" }
             - name: JANUS_STORE
               valueFrom: { secretKeyRef: { name: shop-store, key: url } }
             - name: POD_IP
