@@ -465,7 +465,7 @@ constexpr Explanation explanations[] = {
      "    end\n"
      "end\n"},
     {Code::W0007, "A value that no arm matches is silently ignored.", ""},
-    {Code::W0008,
+    {Code::S2010,
      "A value that is or contains an error is dropped. Handle the error with `catch`, or pass it\n"
      "on with `?`. To ignore it on purpose, write `_ = …`.",
      "error E { Bad }\n"
@@ -503,7 +503,7 @@ constexpr Explanation explanations[] = {
      "    end\n"
      "end\n"
      "func main() do println((spawn Counter).ask(.Get) ?? -1) end\n"},
-    {Code::W0015,
+    {Code::S3024,
      "`total += f()` reads `total`, waits for `f`, and writes the sum. Anything that another\n"
      "task adds during the wait is lost. Wait first and add afterwards: `let n = f()`, `total\n"
      "+= n`.",
@@ -518,7 +518,7 @@ constexpr Explanation explanations[] = {
      "    end\n"
      "    println(total)\n"
      "end\n"},
-    {Code::W0016,
+    {Code::S3020,
      "A reminder calls the hook `on_reminder`. In a grain without that hook it never fires.\n"
      "Add `on_reminder(name, scheduled_at) do … end` to the grain.",
      "message JobMsg { Arm }\n"
@@ -526,7 +526,7 @@ constexpr Explanation explanations[] = {
      "    receive do | Arm => self.remind(\"nightly\", after: 60000) end\n"
      "end\n"
      "func main() do Job().send(.Arm) end\n"},
-    {Code::W0017,
+    {Code::S3021,
      "A hook is written without `func`. With `func` it is an ordinary function, which the\n"
      "runtime never calls. Write `on_start do … end`.",
      "actor Greeter do\n"
@@ -578,7 +578,7 @@ constexpr Explanation explanations[] = {
      "    var items: Session.Replicated[i64]\n"
      "    receive do | Add => items += 1 end\n"
      "end\n"},
-    {Code::W0032,
+    {Code::S3022,
      "A `let` of a grain is not stored, but computed again at each activation. Declare it with\n"
      "`var` to keep its first value, or mark it `@transient` if a new value is intended.",
      "grain ApiKey(user: String) do\n"
@@ -617,11 +617,11 @@ constexpr Explanation explanations[] = {
      "        end\n"
      "    end\n"
      "end\n"},
-    {Code::W0090,
-     "`on_authorize` normally runs before the grain's other hooks, so a denied request has no\n"
+    {Code::S8004,
+     "`on_authorize` must run before the grain's other hooks, so a denied request has no\n"
      "effect. That is impossible if the hook reads a module-level `var`, or a field that the\n"
      "activation changes, be it in `on_activate`, in a task or through a message to `self`. A\n"
-     "caller without permission then activates a grain for every key that it invents. Initial\n"
+     "caller without permission could activate a grain for every key that it invents. Initial\n"
      "values and `migrate` steps always run before the hook, so move their effects into\n"
      "`on_activate`.",
      "message PageMsg { Title(Reply[String]) }\n"
@@ -632,7 +632,7 @@ constexpr Explanation explanations[] = {
      "    on_authorize(caller) do caller.id == title end\n"
      "    receive do | Title(reply) => reply.send(title) end\n"
      "end\n"},
-    {Code::W0091,
+    {Code::S8005,
      "A panic returns a grain to its last commit. With `@persist(.interval)` or `.none`, that\n"
      "discards changes that other callers have seen acknowledged. Any caller who can make an\n"
      "exposed call panic, for example with a number that overflows, can do that at will. Store\n"

@@ -38,9 +38,7 @@ void add_language_options(CLI::App& app, CommandLine& line, OptionWords& words)
         ->type_name("NAME");
     app.add_flag("--wrap", analyze.wrap, "Integer arithmetic wraps around instead of panicking")
         ->group(group);
-    app.add_flag("--strict", analyze.strict,
-                 "Treat ignored errors and undeclared records as errors")
-        ->group(group);
+    app.add_flag("--strict", analyze.strict, "Treat undeclared records as errors")->group(group);
     app.add_flag("--strict-receive", analyze.strict_receive,
                  "A `receive` must handle every variant of its protocol")
         ->group(group);
@@ -413,9 +411,6 @@ std::optional<std::string> apply(OptionWords const& words, CommandLine& line)
                          : words.line_path == "absolute" ? LinePaths::absolute
                          : words.line_path == "relative" ? LinePaths::relative
                                                          : LinePaths::as_given;
-    if (options.analyze.strict) {
-        options.policy.as_errors.insert(Code::W0008);
-    }
     if (options.analyze.strict_receive) {
         options.policy.as_errors.insert(Code::W0006);
     }

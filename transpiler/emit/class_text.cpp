@@ -251,8 +251,7 @@ std::string api_traits(cpp::Actor const& actor)
            flag_text("reads_viewers", api.reads_viewers) +
            (api.error_fields.empty()
                 ? ""
-                : list_text("using error_fields = std::tuple<", api.error_fields, ">;", 4)) +
-           flag_text("authorizes_after_activation", api.authorizes_after_activation);
+                : list_text("using error_fields = std::tuple<", api.error_fields, ">;", 4));
 }
 
 // -- Parts of an actor's class

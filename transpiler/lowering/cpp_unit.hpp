@@ -147,7 +147,6 @@ struct Api {
     std::string grace_ms; // empty if it is not set
     bool reads_viewers = false;
     std::vector<std::string> error_fields; // each is a `janus::ErrorField`
-    bool authorizes_after_activation = false;
 };
 
 /// The `janus::WorkflowTable` of a workflow, and the enum over which `janus_resume` switches.

@@ -26,12 +26,11 @@ grain Room(name: String) implements RoomMsg do
     end
 end
 JANUS
-    local code found=no warned=no
-    code=$("$janusc" emit -Wno-W0009 "$work/room.jan" 2>"$work/log") ||
-        { cat "$work/log" && failed=1; }
-    [[ $(<"$work/log") == *W0090* ]] && warned=yes
-    [[ $code == *"authorizes_after_activation = true"* ]] && found=yes
-    [[ $found == "$1" && $warned == "$1" ]] || { echo "expected $1 for: $2 ${3:-}" && failed=1; }
+    local found=no
+    if ! "$janusc" check -Wno-W0009 "$work/room.jan" 2>"$work/log"; then
+        found=$(grep -o 'error\[[A-Z0-9]*' "$work/log" | sort -u)
+    fi
+    [[ ${found/error\[S8004/yes} == "$1" ]] || { echo "expected $1 for: $2 ${3:-}" && failed=1; }
 }
 
 expect no 'var visits := 0; on_activate do visits += 1 end'

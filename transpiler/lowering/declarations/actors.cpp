@@ -81,7 +81,6 @@ static std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor cons
                                                 case_name(*one.case_, *one.error),
                                                 module.field(*one.field)));
     }
-    made.authorizes_after_activation = authorizes_after_activation(module.program, grain);
     return made;
 }
 

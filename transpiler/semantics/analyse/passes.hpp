@@ -60,14 +60,14 @@ void find_recursive_types(Program& program, diagnostics::Diagnostics& diagnostic
 
 // -- unused_values.cpp
 
-/// Reports each dropped value of the body that is or contains an error (W0008), and fills in
+/// Reports each dropped value of the body that is or contains an error (S2010), and fills in
 /// `BodyFindings::unused_values`.
 void warn_of_dropped_errors(Environment& environment, BodyFindings& body);
 
 /// Reports each of `BodyFindings::unused_values` whose expression has no effects (W0024).
 void warn_of_unused_values(Environment& environment);
 
-/// Reports W0008 for each variable of a type `T ! E` that is never read, and for each result that
+/// Reports S2010 for each variable of a type `T ! E` that is never read, and for each result that
 /// is overwritten in its own block before it is read. `dropped` includes the values that
 /// `owner` drops.
 void warn_of_unread_results(Environment& environment, Owner owner,

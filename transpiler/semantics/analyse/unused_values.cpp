@@ -19,7 +19,7 @@ static Diagnostic lost_error(DroppedValue const& dropped)
 {
     Expr const& value = *dropped.value;
     auto const warning = [&](std::string message, std::string help) {
-        return Diagnostic{Code::W0008, value.span, std::move(message)}.suggest(std::move(help));
+        return Diagnostic{Code::S2010, value.span, std::move(message)}.suggest(std::move(help));
     };
     if (dropped.place == DropPlace::binding) {
         return warning(
@@ -141,11 +141,7 @@ void warn_of_dropped_errors(Environment& environment, BodyFindings& body)
             continue;
         }
         if (may_hold_error(environment.builtins, lost_type(value))) {
-            Diagnostic problem = lost_error(dropped);
-            if (environment.options.strict) {
-                problem.severity = diagnostics::Severity::error;
-            }
-            environment.report(std::move(problem));
+            environment.report(lost_error(dropped));
         } else if (!body.is_broken && dropped.place == DropPlace::statement) {
             body.unused_values.push_back(&value);
         }
@@ -280,10 +276,7 @@ private:
             return;
         }
         auto problem =
-            diagnostic(Code::W0008, span, "`{}` may hold an error, but it {}", local.name, finding);
-        if (environment_.options.strict) {
-            problem.severity = diagnostics::Severity::error;
-        }
+            diagnostic(Code::S2010, span, "`{}` may hold an error, but it {}", local.name, finding);
         environment_.report(std::move(
             problem.suggest("handle the error, or start the name with `_` to ignore it")));
     }

@@ -186,10 +186,7 @@ public:
             return std::nullopt;
         }
         Diagnostic found =
-            problem(Code::W0008, fmt::format("a `{}` is dropped, so its error is ignored", name()));
-        if (environment_.options.strict) {
-            found.severity = diagnostics::Severity::error;
-        }
+            problem(Code::S2010, fmt::format("a `{}` is dropped, so its error is ignored", name()));
         return found.suggest("handle the error first, or write `_ = …` where the value is dropped");
     }
 

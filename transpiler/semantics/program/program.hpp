@@ -225,7 +225,7 @@ struct Function : Entity {
     bool mutates_self = false; // a method that changes its receiver
     bool derived = false; // an impl of a built-in trait may omit it; it is derived from the fields
     Trait const* implements = nullptr; // the trait, if this is a method of a trait impl
-    bool error_matters = true;         // ignoring its error causes W0008
+    bool error_matters = true;         // ignoring its error causes S2010
     bool property = false;             // a built-in that may be called without parentheses
     bool yields = false;               // a built-in that a function of the program may shadow
     bool named = false;                // is called or used as a value somewhere

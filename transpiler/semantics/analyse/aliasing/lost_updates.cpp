@@ -400,7 +400,7 @@ Diagnostic lost_update(WaitingUpdate const& update, std::string_view others)
 {
     std::string const name = text_of(*update.place);
     auto problem = diagnostic(
-        Code::W0015, update.span,
+        Code::S3024, update.span,
         "`{}` is read before this waits, so changes that {} make meanwhile are lost", name, others);
     std::string const then =
         update.adds ? fmt::format("`{} {}= n`", name, name_of(*update.adds)) : "use `n`";

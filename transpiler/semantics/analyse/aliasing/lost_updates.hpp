@@ -47,13 +47,13 @@ struct Changes {
 using FunctionChanges = std::map<Function const*, Changes>;
 FunctionChanges find_function_changes(Program& program);
 
-/// Reports W0015 for each lost update that can be seen in `owner` alone. Call it once captures and
+/// Reports S3024 for each lost update that can be seen in `owner` alone. Call it once captures and
 /// suspension are known. Returns the module-level variables that the owner changes if it is an
 /// actor, and its updates of such variables in any case.
 Changes warn_of_lost_updates(FunctionChanges const& functions, Owner owner,
                              diagnostics::Diagnostics& diagnostics);
 
-/// Reports W0015 for the updates of module-level variables that actors change. `all` merges the
+/// Reports S3024 for the updates of module-level variables that actors change. `all` merges the
 /// results of `warn_of_lost_updates` for the whole program.
 void warn_of_lost_global_updates(Changes const& all, diagnostics::Diagnostics& diagnostics);
 

@@ -160,7 +160,7 @@ void check_early_replies(Owner owner, Diagnostics& diagnostics)
     auto const check = [&](Expr const* value, std::string const& receiver) {
         if (value != nullptr && holds_reply(value->type)) {
             diagnostics.add(
-                diagnostic(Code::W0037, value->span,
+                diagnostic(Code::S3023, value->span,
                            "this reply could be sent before the grain has committed")
                     .note(receiver +
                           " gets it at once, and may acknowledge a change that is then lost")

@@ -8,7 +8,7 @@ namespace janus::semantics {
 
 // -- missing hooks
 // Warns about hooks that an actor seems to rely on but does not have: a grain that sets a reminder
-// without `on_reminder` (W0016), and a hook that was written as a function (W0017).
+// without `on_reminder` (S3020), and a hook that was written as a function (S3021).
 
 static bool is_hook_name(std::string_view name)
 {
@@ -41,7 +41,7 @@ void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
     for (Function const* function : actor.functions) {
         if (is_hook_name(function->name) && !used.contains(function->name)) {
             diagnostics.add(
-                diagnostic(Code::W0017, function->span,
+                diagnostic(Code::S3021, function->span,
                            "`func {}` is an ordinary function, so the runtime never calls it",
                            function->name)
                     .suggest(fmt::format("remove `func` to make it a hook: `{} do … end`",
@@ -50,7 +50,7 @@ void warn_of_missing_hooks(Actor& actor, Diagnostics& diagnostics)
     }
     if (reminder && !actor.has_hook(ast::HookKind::on_reminder)) {
         diagnostics.add(
-            diagnostic(Code::W0016, *reminder,
+            diagnostic(Code::S3020, *reminder,
                        "this reminder never fires, because `{}` has no `on_reminder` hook",
                        actor.name)
                 .suggest("add `on_reminder(name, scheduled_at) do … end` to the grain"));

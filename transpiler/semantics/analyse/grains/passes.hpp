@@ -32,7 +32,7 @@ void check_atomic_turns(Program& program, AtomicCalls const& calls,
 
 // -- hooks.cpp
 
-/// Reports W0016 for a reminder without `on_reminder`, and W0017 for a hook written as a function.
+/// Reports S3020 for a reminder without `on_reminder`, and S3021 for a hook written as a function.
 void warn_of_missing_hooks(Actor& actor, diagnostics::Diagnostics& diagnostics);
 
 /// Reports S2001 for each `monitor`, `link` or `trap_exits` directly in `main` or in a test.
@@ -65,14 +65,8 @@ void check_tasks_of_workflows(Program& program, diagnostics::Diagnostics& diagno
 
 // -- read_only_code.cpp
 
-/// Returns whether only an active grain can run `on_authorize`: the hook may read a field that the
-/// activation writes, an initial value needs an actor, or one of the two uses a shared variable.
-/// Otherwise the runtime denies a message without running the grain's other hooks. Every grain for
-/// which this is true gets W0090.
-bool authorizes_after_activation(Program const& program, Actor const& grain);
-
 /// Reports S8003 if `on_authorize` or the arm of a view has an effect, or if that arm does not
-/// reply. Reports W0090 if a denied message may have an effect, and W0091 if the panic of a call
+/// reply. Reports S8004 if a denied message may have an effect, and S8005 if the panic of a call
 /// may discard the changes of other calls. The suspension analysis has already reported the places
 /// at which such code waits.
 void check_read_only_code(Program& program, diagnostics::Diagnostics& diagnostics);
@@ -105,7 +99,7 @@ std::optional<Variation> find_variation(Program const& program, Actor const& gra
 /// Sets `Actor::state_variation`, `Field::default_varies` and `Local::reports_use`.
 void find_varying_state(Program& program);
 
-/// Reports W0032 for each `let` of a grain whose value is random or depends on the time.
+/// Reports S3022 for each `let` of a grain whose value is random or depends on the time.
 void warn_of_varying_constants(Program const& program, diagnostics::Diagnostics& diagnostics);
 
 /// Sets `Arm::keeps_state`, `Arm::may_write` and `Arm::is_repeatable` in every grain that is

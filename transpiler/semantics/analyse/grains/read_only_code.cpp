@@ -516,7 +516,7 @@ private:
         std::optional<Violation> const need = needs.find_need();
         if (auto const found = need ? need : needs.find_effect_of_loading()) {
             diagnostics_.add(
-                Diagnostic{Code::W0090, found->span, found->action}
+                Diagnostic{Code::S8004, found->span, found->action}
                     .note(need ? fmt::format("`{}` must therefore be active before it can deny a "
                                              "request, so a caller without permission runs its "
                                              "hooks, and creates a grain for any key",
@@ -540,7 +540,7 @@ private:
             return;
         }
         diagnostics_.add(
-            diagnostic(Code::W0091, call->span,
+            diagnostic(Code::S8005, call->span,
                        "a panic in the {} `{}` would discard what other callers have changed",
                        call->is_input ? "input" : "call", call->message->name)
                 .at(field->span, fmt::format("`{}` is not stored after every turn", field->name))
@@ -636,11 +636,6 @@ private:
 };
 
 } // namespace
-
-bool authorizes_after_activation(Program const& program, Actor const& grain)
-{
-    return ActivationNeeds(program, grain).find_need().has_value();
-}
 
 void check_read_only_code(Program& program, Diagnostics& diagnostics)
 {

@@ -144,7 +144,7 @@ void warn_of_varying_constant(Program const& program, Actor const& grain, Field 
         return;
     }
     diagnostics.add(
-        diagnostic(Code::W0032, field.span,
+        diagnostic(Code::S3022, field.span,
                    "this `let` is not stored, so it gets a new value whenever `{}` is activated",
                    grain.name)
             .at(source->node->span, source->effects.has({EffectKind::random})

@@ -237,7 +237,7 @@ std::optional<Fix> make_public(driver::Workspace& program, Diagnostic const& pro
     return Fix{"Add `pub` to the declaration", {insert_before(tokens.span(first), "pub ")}};
 }
 
-/// For a function that is named like a hook (W0017), removes `func` and empty parentheses.
+/// For a function that is named like a hook (S3021), removes `func` and empty parentheses.
 std::optional<Fix> make_hook(driver::Workspace& program, Diagnostic const& problem)
 {
     Tokens const tokens{program.sources()[problem.span.file]};
@@ -442,7 +442,7 @@ std::optional<Fix> change_declaration(driver::Workspace& program, Diagnostic con
         return make_public(program, problem);
     case Code::W0006:
         return add_missing_handlers({program, problem.span.file, problem.span.begin});
-    case Code::W0017:
+    case Code::S3021:
         return make_hook(program, problem);
     default:
         return std::nullopt;
@@ -465,7 +465,7 @@ std::vector<Fix> quick_fixes(driver::Workspace& program, Diagnostic const& probl
                                  ? add_missing_method(program, problem)
                                  : follow_hint(program, problem);
     if (!fix && program.environment()) {
-        if (problem.code == Code::W0008) {
+        if (problem.code == Code::S2010) {
             return handle_ignored_error(program, problem.span);
         }
         fix = change_declaration(program, problem);
