@@ -13,6 +13,7 @@ namespace {
 constexpr std::pair<std::string_view, std::string_view> component_headers[] = {
     {"janus/calendar.hpp", "stdlib"},  {"janus/detail/files/c_style.hpp", "stdlib"},
     {"janus/encoding.hpp", "stdlib"},  {"janus/files.hpp", "stdlib"},
+    {"janus/url.hpp", "stdlib"},       {"janus/date.hpp", "stdlib"},
     {"janus/json.hpp", "stdlib"},      {"janus/json_decode.hpp", "stdlib"},
     {"janus/http.hpp", "net"},         {"janus/net.hpp", "net"},
     {"janus/http_events.hpp", "net"},  {"janus/http_handlers.hpp", "net"},

@@ -3,8 +3,10 @@
 
 #include <cstdlib>
 
+#include <janus/date.hpp>
 #include <janus/encoding.hpp>
 #include <janus/json_decode.hpp>
+#include <janus/url.hpp>
 
 #include "http/message_reader.hpp"
 #include "http/messages.hpp"

@@ -206,7 +206,7 @@ values: priority_queue setting_values sorted_map
 codec: codec input_archive output_archive
 wire: boost_archives serialized
 json: json json_decode
-encoding: encoding
+encoding: date encoding url
 calendar: calendar
 seams: seams
 observe: log metrics

@@ -45,8 +45,10 @@
 #include <janus/client.hpp>
 #endif
 #if __has_include(<janus/files.hpp>)
+#include <janus/date.hpp>
 #include <janus/detail/files/c_style.hpp>
 #include <janus/files.hpp>
+#include <janus/url.hpp>
 #endif
 #if __has_include(<janus/http.hpp>)
 #include <janus/http.hpp>

@@ -1,5 +1,7 @@
 #include "client.hpp"
 
+#include <janus/url.hpp>
+
 namespace caller_workload {
 
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include <janus/calendar.hpp>
-#include <janus/encoding.hpp>
+#include <janus/date.hpp>
 
 #include "calendar/schedule.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <cstdlib>
 
-#include <janus/encoding.hpp>
+#include <janus/date.hpp>
 
 namespace date_test {
 

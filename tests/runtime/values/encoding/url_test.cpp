@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include <janus/encoding.hpp>
+#include <janus/url.hpp>
 
 namespace url_test {
 

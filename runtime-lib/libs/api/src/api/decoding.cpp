@@ -10,6 +10,7 @@
 
 #include <janus/detail/wire/wire_message.hpp>
 #include <janus/encoding.hpp>
+#include <janus/url.hpp>
 
 #include "api/conversion/api_json.hpp"
 #include "delivery/stored_message.hpp"

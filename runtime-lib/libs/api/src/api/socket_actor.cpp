@@ -11,6 +11,7 @@
 #include <janus/mailbox.hpp>
 #include <janus/process.hpp>
 #include <janus/spawn.hpp>
+#include <janus/url.hpp>
 
 #include "actor/cold_state.hpp"
 #include "actor/condition_wait.hpp"

@@ -9,6 +9,7 @@
 #include <janus/detail/wire/error_codec.hpp>
 #include <janus/encoding.hpp>
 #include <janus/process.hpp>
+#include <janus/url.hpp>
 
 #include "actor/cold_state.hpp"
 #include "http/client.hpp"

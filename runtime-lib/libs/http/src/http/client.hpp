@@ -3,6 +3,7 @@
 // stand-ins that replace other services in tests.
 
 #include <janus/encoding.hpp>
+#include <janus/url.hpp>
 
 #include "http/header_values.hpp"
 #include "http/message_reader.hpp"

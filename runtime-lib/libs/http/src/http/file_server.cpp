@@ -7,6 +7,7 @@
 #include <janus/detail/task/spawn_blocking.hpp>
 #include <janus/encoding.hpp>
 #include <janus/http_handlers.hpp>
+#include <janus/url.hpp>
 
 #include "actor/pledge.hpp"
 #include "http/header_values.hpp"

@@ -10,6 +10,7 @@
 #include <janus/http.hpp>
 #include <janus/option.hpp>
 #include <janus/string.hpp>
+#include <janus/url.hpp>
 
 namespace janus::detail {
 

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include <janus/encoding.hpp>
+#include <janus/url.hpp>
 
 #include "http/header_values.hpp"
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include <janus/encoding.hpp>
+#include <janus/url.hpp>
 
 #include "http/header_values.hpp"
 #include "http/message_writer.hpp"

@@ -4,7 +4,7 @@
 #include <boost/beast/http/status.hpp>
 #include <fmt/format.h>
 
-#include <janus/encoding.hpp>
+#include <janus/date.hpp>
 #include <janus/http.hpp>
 #include <janus/nursery.hpp>
 #include <janus/spawn.hpp>

@@ -9,6 +9,7 @@
 #include <janus/encoding.hpp>
 #include <janus/http.hpp>
 #include <janus/net.hpp>
+#include <janus/url.hpp>
 
 #include "message/observation/request_trace.hpp"
 #include "spans/span.hpp"

@@ -9,7 +9,7 @@
 
 #include <fmt/format.h>
 
-#include <janus/encoding.hpp>
+#include <janus/date.hpp>
 #include <janus/json.hpp>
 #include <janus/sql.hpp>
 

@@ -7,7 +7,7 @@
 
 #include <fmt/format.h>
 
-#include <janus/encoding.hpp>
+#include <janus/date.hpp>
 
 namespace janus {
 

@@ -11,6 +11,7 @@
 #include <arpa/inet.h>
 
 #include <janus/encoding.hpp>
+#include <janus/url.hpp>
 
 #include "values/utf8.hpp"
 

@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 #include <zlib.h>
 
-#include <janus/encoding.hpp>
 #include <janus/http.hpp>
+#include <janus/url.hpp>
 #include <janus/version.hpp>
 
 #include "admin/otlp/otlp_encoding.hpp"

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include <janus/encoding.hpp>
+#include <janus/url.hpp>
 
 #include "http/message_writer.hpp"
 #include "values/utf8.hpp"
