@@ -65,7 +65,8 @@ def cpp_declarations(function):
         renamed = re.search(r'@cpp\("(\w+)"\)', function["marks"])
         name = renamed[1] if renamed else function["name"]
     found = re.findall(rf"[\w>]\s{name.split('::')[-1]}{LIST}", scope)
-    return [split(one) for one in found if re.search(r"[ &]\w+ = ", one)]
+    return [split(one) for one in found
+            if re.search(r"[ &]\w+ = ", one) and "<Bytes>" not in one]
 
 
 def defaults_of(function):

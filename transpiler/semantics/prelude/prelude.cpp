@@ -62,6 +62,7 @@ constexpr std::pair<std::string_view, LibraryRole> role_names[] = {
     {"installs_stand_in", LibraryRole::installs_stand_in},
     {"makes_zero_values", LibraryRole::makes_zero_values},
     {"decodes_json", LibraryRole::decodes_json},
+    {"sends_body", LibraryRole::sends_body},
     {"encodes_json", LibraryRole::encodes_json},
     {"converts_sql_value", LibraryRole::converts_sql_value},
     {"converts_sql_rows", LibraryRole::converts_sql_rows},

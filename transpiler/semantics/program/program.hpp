@@ -187,6 +187,7 @@ enum class LibraryRole : std::uint8_t {
     installs_stand_in, ///< Its second argument replaces its first, a foreign function.
     makes_zero_values, ///< Its first type argument needs a zero value.
     decodes_json,      ///< Its first type argument must be readable from JSON.
+    sends_body,        ///< Its `body` or `part` may also be `Bytes`.
     encodes_json,      ///< Its first type argument must be writable as JSON.
     iterates,          ///< Returns an iterator over its argument, and so can begin a fused chain.
     step,              ///< Only a workflow can call it; see semantics/workflow.

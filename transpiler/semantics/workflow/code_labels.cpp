@@ -56,7 +56,8 @@ static Digest label_of_callee(Function const& function, NodeList<TypeRef> type_a
         }
     }
     // Other type arguments follow from the operands.
-    bool const chooses_by_type = function.module || function.role != LibraryRole::none;
+    bool const chooses_by_type = function.module || (function.role != LibraryRole::none &&
+                                                     function.role != LibraryRole::sends_body);
     for (TypeRef const argument : type_arguments) {
         label = extended(label, chooses_by_type ? digest_of(to_string(argument))
                                                 : label_of_type(argument));

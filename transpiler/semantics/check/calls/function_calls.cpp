@@ -76,6 +76,12 @@ Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
         inference_.is_variable(type, VariableKind::any)) {
         parts_.literals.mark_json_objects(written);
     }
+    if (function.role == LibraryRole::sends_body &&
+        (parameter.name == "body" || parameter.name == "part")) {
+        Expr* const body = check(written, type);
+        return resolve(body->type)->structure == environment_.builtins.bytes ? body
+                                                                             : coerce(body, type);
+    }
     bool const time =
         parameter.name == "timeout" || parameter.name == "idle" || parameter.name == "milliseconds";
     Expr* value = time && !function.module
