@@ -125,13 +125,16 @@ ViewSql::Terms ViewSql::terms_of(ViewIndex const& index) const
 }
 
 // A plain column is also read from the indexed object, where a version that has an index on it
-// writes it. An indexed column falls back likewise only if `is_whole`, which no index serves.
-std::string ViewSql::shown_value_of(ViewColumn const& column, bool is_whole) const
+// writes it. An indexed column falls back likewise only with a `guard`, which stands for the plain
+// object. No index serves that.
+std::string ViewSql::shown_value_of(ViewColumn const& column, std::string_view guard) const
 {
     std::string const name = json_name(view_, column);
     std::string const computed = computed_name(column, name);
     JsonPaths paths;
-    if (is_whole || is_plain(view_, column)) {
+    if (!guard.empty()) {
+        paths = {{guard, name}, {guard, computed}};
+    } else if (is_plain(view_, column)) {
         paths = {{"plain_fields", name}, {"plain_fields", computed}};
     }
     if (column.type != ColumnType::real) {
@@ -153,10 +156,12 @@ std::string ViewSql::checked_value_of(ViewColumn const& column) const
         paths.insert(paths.end(), {{object, name}, {object, computed_name(column, name)}});
     }
     std::string const problem = fmt::format("{}.{} is not filled yet", view_.name, column.name);
-    return fmt::format(
-        "CASE WHEN {} IS NOT NULL THEN {} WHEN {} THEN NULL END",
-        dialect_.first_member(paths, "->"), shown_value_of(column, /*is_whole=*/true),
-        fmt::format(fmt::runtime(dialect_.phrases.failure), quote_sql(problem, '\'')));
+    // SQLite merges the parts of a union into a query only if their outermost casts are the same.
+    return shown_value_of(
+        column,
+        fmt::format("CASE WHEN {} IS NOT NULL THEN plain_fields WHEN {} THEN NULL END",
+                    dialect_.first_member(paths, "->"),
+                    fmt::format(fmt::runtime(dialect_.phrases.failure), quote_sql(problem, '\''))));
 }
 
 // Yields 1 for a row whose indexed object may lack a column or the end of a text, and otherwise 0.

@@ -147,7 +147,7 @@ private:
 
     Terms terms_of(ColumnType type, JsonPaths const& paths) const;
     Terms terms_of(ViewIndex const& index) const;
-    std::string shown_value_of(ViewColumn const& column, bool is_whole = false) const;
+    std::string shown_value_of(ViewColumn const& column, std::string_view guard = {}) const;
     std::string checked_value_of(ViewColumn const& column) const;
     std::string irregularity() const;
     std::string key_if_row_has(ViewIndex const& index) const;
