@@ -84,6 +84,9 @@ public:
         if (actor_.grain && declares_index(annotation)) {
             return; // `resolve_columns` reads it.
         }
+        if (actor_.grain && name == "ignores") {
+            return ignores(annotation);
+        }
         if (std::ranges::find(grains, name) != grains.end()) {
             return of_grain(annotation);
         }
@@ -164,8 +167,6 @@ private:
             if (auto const at = choose(first, annotation.span, {"keep", "refuse"})) {
                 actor_.options.refuses_unknown = *at == 1;
             }
-        } else if (name == "ignores") {
-            ignores(annotation);
         } else if (name == "key") {
             environment_.report(
                 diagnostic(Code::S2001, annotation.span, "a key cannot be compared by its encoding")

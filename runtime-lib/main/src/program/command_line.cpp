@@ -266,7 +266,7 @@ void refuse_default_store(CLI::App const& app, Options const& options, std::stri
 {
     CLI::Option const* const store = app.get_option_no_throw("--store");
     if (store != nullptr && store->count() == 0 && store->get_configurable() &&
-        options.cluster.connect.empty() &&
+        options.cluster.connect.is_empty() &&
         (detail::needs_named_store || is_in_project_with_store(executable))) {
         throw detail::ConfigError(
             "the project's janus.toml names a store, but this process has not been given one; "

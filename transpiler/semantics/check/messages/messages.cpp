@@ -635,7 +635,7 @@ Expr* Queries::call(Actor& grain, GrainIndex const& index, ast::Call const& expr
                                 bound,
                                 bound,
                                 scalar(TypeKind::boolean),
-                                environment_.option(scalar(TypeKind::i64)),
+                                scalar(TypeKind::i64),
                                 environment_.option(row)};
     std::vector<Expr*> arguments(wanted.size(), nullptr);
     for (std::size_t position = 0; position < expression.arguments.size(); ++position) {
@@ -651,7 +651,9 @@ Expr* Queries::call(Actor& grain, GrainIndex const& index, ast::Call const& expr
         auto const parameter =
             argument.name ? std::ranges::find(parameters, argument.name.text) : parameters.begin();
         auto const at = static_cast<std::size_t>(parameter - parameters.begin());
-        arguments[at] = check_as(argument.value, wanted[at]);
+        if (*parameter != "limit" || argument.value->kind != ast::ExprKind::null_literal) {
+            arguments[at] = check_as(argument.value, wanted[at]);
+        }
     }
     Expr const* const range = arguments[1] ? arguments[1] : arguments[2];
     if (range && arguments[0]) {

@@ -117,7 +117,7 @@ constexpr Builtin all_builtins[] = {
      "(prefix: String = \"\", after: ?K = null, limit: ?i64) -> [K] ! AskError",
      "Returns the stored keys: one page, or all with `limit: null`.", /*waits=*/true},
     {After::indexed_grain_name, "by_",
-     "(value: T, from: T, to: T, descending: bool = false, limit: ?i64, after: ?Row = null)"
+     "(value: T, from: T, to: T, descending: bool = false, limit: i64 | null, after: ?Row = null)"
      " -> ![Row]",
      "Returns the rows of the grains whose indexed field has this value, or is in this range. "
      "In a compound index that is the last field, and values for the others come first.",
