@@ -416,7 +416,8 @@ janus::GrainSchema const Shipment{"order.Shipment", R"json({
         ["frame", "order.ShipmentFrame"]],
   "view": {"name": "", "columns": [["order", "text", "key"], ["number", "integer", "key"],
         ["status", "text", "indexed"], ["step", "text", "plain"], ["error", "text", "plain"]]},
-  "in_place": [["frame"]], "is_workflow": true, "types": {
+  "in_place": [["frame"]], "is_workflow": true,
+  "key_names": ["order", "number"], "types": {
     "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
         ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
     "order.Parcel": ["struct", ["number", "i64"]],

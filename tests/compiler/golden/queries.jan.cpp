@@ -159,7 +159,8 @@ janus::GrainSchema const Account{"queries.Account", R"json({
   "view": {"name": "accounts",
         "columns": [["bank", "integer", "key"], ["owner", "text", "key"],
         ["city", "text", "indexed", 1, 634125391], ["balance", "integer", "indexed"],
-        ["tier", "text", "indexed", 1, 1859458989], ["visits", "u64", "plain"]]}, "types": {
+        ["tier", "text", "indexed", 1, 1859458989], ["visits", "u64", "plain"]]},
+  "key_names": ["bank", "owner"], "types": {
     "queries.Tier": ["enum", ["Free", 0, "Free"], ["Gold", 1, "Gold"]]}})json"};
 
 }  // namespace queries::janus_schemas

@@ -214,7 +214,8 @@ namespace shop::janus_schemas {
 janus::GrainSchema const Shop{"shop.Shop", R"json({
   "name": "shop.Shop", "revision": 1, "migrates": [], "steps": [],
         "key": ["tuple", "String", "i64"],
-  "state": ["struct", ["stock", ["map", ["tuple", "String", "i64"]]]], "types": {}})json"};
+  "state": ["struct", ["stock", ["map", ["tuple", "String", "i64"]]]],
+  "key_names": ["town", "number"], "types": {}})json"};
 
 }  // namespace shop::janus_schemas
 

@@ -166,7 +166,8 @@ janus::GrainSchema const Account{"transactions.Account", R"json({
   "view": {"name": "", "columns": [["bank", "integer", "key"], ["owner", "text", "key"],
         ["balance", "integer", "indexed", 1, 595022058],
         ["alias", "text", "indexed", 1, 634125391]],
-    "indexes": [["index", "bank", "balance"], ["unique", "alias"]]}, "types": {}})json"};
+    "indexes": [["index", "bank", "balance"], ["unique", "alias"]]},
+  "key_names": ["bank", "owner"], "types": {}})json"};
 
 }  // namespace transactions::janus_schemas
 

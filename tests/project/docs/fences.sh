@@ -12,6 +12,7 @@
 # Any warning fails the check.
 # If the page has nothing to run, JANUSC may be a program that supports only `check`.
 set -uo pipefail
+export JANUS_DEFAULT_STORE=memory # without the note that says so
 
 janusc=$(realpath "$1")
 pages=("${@:2}")

@@ -19,6 +19,11 @@ Step = namedtuple("Step", "commit words files old new")
 STEPS = [
     Step(FORMAT_7, "Delete the line with `canonical`", "janus.toml", r"(?m)^canonical .*\n", ""),
     Step(FORMAT_7, "Replace `tell` by `send`", "*.cpp", r"\.tell\(", ".send("),
+    Step(COMMITS[-1], "Add `.millis`", "*.jan", r"((?:idle_timeout\(|keep: )[\d_]+)\)",
+         r"\1.millis)"),
+    Step(COMMITS[-1], "Add `limit: 100`", "*.jan",
+         r"\b([A-Z]\w*\.(?:all|by_\w+)\()(?![^)]*limit)([^)]*)\)",
+         lambda call: f"{call[1]}{call[2]}{', ' if call[2] else ''}limit: 100)"),
 ]
 
 
@@ -47,6 +52,7 @@ def compile_program(folder, checks_cpp):
     hosts = sorted(root.rglob("*.cpp"))
     sources = sorted(root.rglob("*.jan") if hosts else root.glob("*.jan"),
                      key=lambda source: source.name != "main.jan")
+    run("janusc", "check", "--module-root", root, *sources)  # Only this command reads the tests.
     shutil.rmtree("out", ignore_errors=True)
     run("janusc", "compile", "--out-dir=out", "--module-root", root, *sources,
         *(["--no-main"] if hosts else []))

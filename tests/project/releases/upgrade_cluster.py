@@ -74,6 +74,8 @@ bank = export(commit, SOURCE) / SOURCE
 store = Store("postgresql")
 old_janusc = Path(os.environ.get(f"JANUS_BUILD_OF_{commit}") or build_commit(), "bin/janusc")
 old = run(old_janusc, "run", "--no-run", bank, env={"JANUS_CACHE_DIR": Path(work, "old-cache")})
+bank.write_text(re.sub(r"(\.all\(|\.by_payments\(from: \d)\)", r"\1, limit: null)",
+                       bank.read_text()).replace("(, ", "("))
 new = run("janusc", "run", "--no-run", bank)
 
 single = start(old, "first")

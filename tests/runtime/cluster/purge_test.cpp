@@ -232,6 +232,22 @@ TEST_CASE("the purge pauses while the store holds many of its requests", "[clust
     CHECK(depots.finish() == "");
 }
 
+TEST_CASE("the purge keeps a row that has only the viewers of a room", "[cluster][purge]")
+{
+    Depots depots(1, "none");
+    for (Stop const stop : {source, sink}) {
+        janus::StoreRow row{.has_state = true, .bytes = {}, .etag = 1, .epoch = 1, .owner = 99};
+        row.purge_at = janus::detail::purge_at_once;
+        janus::detail::append_counted_field(
+            row.bytes, janus::detail::field_tag(stop == sink ? "@viewers" : "@other"), "");
+        depots.world.store().rows()[row_key(stop)] = row;
+    }
+    depots.world.run_for(seconds(10));
+    CHECK(!depots.has_row(source));
+    CHECK(depots.has_row(sink));
+    CHECK(depots.finish() == "");
+}
+
 TEST_CASE("the claims and sessions of dead nodes are purged", "[cluster][purge]")
 {
     Depots depots(1, "none");

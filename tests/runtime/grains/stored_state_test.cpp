@@ -53,6 +53,7 @@ public:
     std::size_t encodings = 0;
     std::size_t appends = 0;
     std::size_t min_state_bytes = 0;
+    std::size_t max_bytes = SIZE_MAX;
 
     Kept() { wake(); }
 
@@ -81,7 +82,7 @@ public:
     {
         janus::StoreWrite write;
         if (stored_.has_changed(*this, moment)) {
-            stored_.write(*this, moment, write, min_state_bytes);
+            stored_.write(*this, moment, write, {min_state_bytes, max_bytes});
             write.expect_etag = row.etag;
             commit_to(row, write);
             appends += write.appends ? 1 : 0;
@@ -477,6 +478,27 @@ TEST_CASE("a state that is known to grow needs a snapshot only when it shrinks",
     kept.min_state_bytes = 0;
     kept.commit();
     CHECK((kept.row.bytes == kept.encoded()));
+}
+
+TEST_CASE("a state cannot grow past its limit, but can shrink beyond it", "[grain][changes]")
+{
+    Kept<Values> kept;
+    kept.max_bytes = 10'000;
+    auto const grow = [&] {
+        for (std::int64_t i = 0; i < 20; ++i) { // the state stays below twice its first snapshot
+            kept.values.map.set(i, {{}, String("x").repeat(300)});
+            kept.commit();
+        }
+    };
+    kept.values.ballast = String("x").repeat(8'000);
+    kept.commit();
+    CHECK_THROWS(grow());
+    kept.wake();
+    CHECK(kept.encoded().size() <= kept.max_bytes);
+    kept.max_bytes = 5'000;
+    kept.values.map.remove(0);
+    kept.commit();
+    CHECK(kept.is_stored());
 }
 
 } // namespace stored_state_test

@@ -92,6 +92,7 @@ if(TARGET janus_runtime)
     endforeach()
     janus_add_driver_test(upgraded_values)
     janus_add_driver_test(stored_types)
+    janus_add_driver_test(store_fit)
     janus_add_driver_test(unknown_fields)
     janus_add_driver_test(upgraded_queries)
     janus_add_driver_test(rehearsal)
@@ -105,7 +106,7 @@ if(TARGET janus_runtime)
       "${JANUS_TEST_PREFIX}driver/stored_types" "${JANUS_TEST_PREFIX}driver/upgraded_queries"
       "${JANUS_TEST_PREFIX}driver/unknown_fields" "${JANUS_TEST_PREFIX}driver/workflow_upgrades"
       "${JANUS_TEST_PREFIX}driver/rehearsed_outcomes"
-      "${JANUS_TEST_PREFIX}driver/workflow_advice"
+      "${JANUS_TEST_PREFIX}driver/workflow_advice" "${JANUS_TEST_PREFIX}driver/store_fit"
       PROPERTIES ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")
     set_property(TEST "${JANUS_TEST_PREFIX}driver/rehearsal"
       APPEND PROPERTY ENVIRONMENT "PLANTED_BUGS=$<BOOL:${JANUS_PLANTED_BUGS}>")

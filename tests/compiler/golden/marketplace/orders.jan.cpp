@@ -343,7 +343,8 @@ janus::GrainSchema const Order{"orders.Order", R"json({
         ["output", ["option", ["tuple"]]], ["frame", "orders.OrderFrame"]],
   "view": {"name": "", "columns": [["buyer", "text", "key"], ["id", "text", "key"],
         ["status", "text", "indexed"], ["step", "text", "plain"], ["error", "text", "plain"]]},
-  "in_place": [["frame"]], "is_workflow": true, "types": {
+  "in_place": [["frame"]], "is_workflow": true,
+  "key_names": ["buyer", "id"], "types": {
     "WorkflowStatus": ["enum", ["New", 0, "New"], ["Running", 1, "Running"], ["Stuck", 2, "Stuck"],
         ["Done", 3, "Done"], ["Failed", 4, "Failed"], ["Cancelled", 5, "Cancelled"]],
     "orders.OrderFrame": ["struct",

@@ -231,6 +231,7 @@ janus::GrainSchema const Product{"products.Product", R"json({
         "columns": [["seller", "text", "key"], ["name", "text", "key"],
         ["stock", "integer", "indexed"], ["price", "integer", "plain"],
         ["reserved", "integer", "plain"], ["sold", "integer", "plain"],
-        ["revenue", "integer", "plain"]]}, "types": {}})json"};
+        ["revenue", "integer", "plain"]]},
+  "key_names": ["seller", "name"], "types": {}})json"};
 
 }  // namespace products::janus_schemas
