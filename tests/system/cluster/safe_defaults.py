@@ -24,18 +24,31 @@ def check_queries():
     server = Server().create().start()
     for store in "memory", "views.db", server.url():
         expect_equal(run(program, "--store", store, "long"), "[2]")
-    table = server.sql(FIND_TABLE)
-    server.sql(f"UPDATE {table} SET indexed_fields = NULL, plain_fields = NULL")
+    forget = "UPDATE {} SET indexed_fields = NULL, plain_fields = NULL"
+    server.sql(forget.format(server.sql(FIND_TABLE)))
     expect_output("pages.link is not filled yet", *server.psql(), "-c", "SELECT link FROM pages",
                   code=1)
-    with sqlite3.connect("views.db") as database:
-        [table] = database.execute(FIND_TABLE).fetchone()
-        database.execute(f"UPDATE {table} SET indexed_fields = NULL, plain_fields = NULL")
+
+    def in_sqlite(statement):
         try:
-            problem = str(database.execute("SELECT link FROM pages").fetchall())
+            with sqlite3.connect("views.db") as database:
+                return str(database.execute(statement).fetchall())
         except sqlite3.OperationalError as error:
-            problem = str(error)
-    expect("pages.link is not filled yet" in problem, problem)
+            return str(error)
+
+    # The damaged state keeps the backfill from finishing.
+    table = in_sqlite(FIND_TABLE).split("'")[1]
+    in_sqlite(forget.format(table) + ", checksum = checksum + 1")
+    node = Node("filling", program, "--store=views.db")
+    wait_until(lambda: "pages.link is not filled yet" in in_sqlite("SELECT link FROM pages"),
+               "the view refuses the column")
+    node.drain()
+    in_sqlite(f"UPDATE {table} SET checksum = checksum - 1")
+    node = Node("filled", program, "--store=views.db")
+    plan = "EXPLAIN QUERY PLAN SELECT count(*) FROM pages WHERE link = 'a'"
+    wait_until(lambda: "SEARCH" in in_sqlite(plan), "the view uses its index again")
+    expect_equal(in_sqlite("SELECT count(DISTINCT link) FROM pages"), "[(2,)]")
+    node.drain()
 
 
 def check_old_clock():

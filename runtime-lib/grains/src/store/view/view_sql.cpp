@@ -134,7 +134,9 @@ std::string ViewSql::shown_value_of(ViewColumn const& column, std::string_view g
     JsonPaths paths;
     if (!guard.empty()) {
         paths = {{guard, name}, {guard, computed}};
-    } else if (is_plain(view_, column)) {
+    } else if (is_plain(view_, column) ||
+               (dialect_.phrases.indexes_whole_text && column.type == ColumnType::text &&
+                column.role != ColumnRole::key)) {
         paths = {{"plain_fields", name}, {"plain_fields", computed}};
     }
     if (column.type != ColumnType::real) {
@@ -147,20 +149,25 @@ std::string ViewSql::shown_value_of(ViewColumn const& column, std::string_view g
                                        dialect_.comparable(column.type, paths), exact);
 }
 
-// Yields the whole value, and fails for a row that the backfill has not given the column yet.
-std::string ViewSql::checked_value_of(ViewColumn const& column) const
+// Yields null if the row lacks the column.
+std::string ViewSql::json_of(ViewColumn const& column) const
 {
     std::string const name = json_name(view_, column);
     JsonPaths paths = paths_of(index_field_of(view_, column));
     for (std::string_view const object : {"plain_fields", "indexed_fields"}) {
         paths.insert(paths.end(), {{object, name}, {object, computed_name(column, name)}});
     }
+    return dialect_.first_member(paths, "->");
+}
+
+// Yields the whole value, and fails for a row that the backfill has not given the column yet.
+std::string ViewSql::checked_value_of(ViewColumn const& column) const
+{
     std::string const problem = fmt::format("{}.{} is not filled yet", view_.name, column.name);
-    // SQLite merges the parts of a union into a query only if their outermost casts are the same.
     return shown_value_of(
         column,
         fmt::format("CASE WHEN {} IS NOT NULL THEN plain_fields WHEN {} THEN NULL END",
-                    dialect_.first_member(paths, "->"),
+                    json_of(column),
                     fmt::format(fmt::runtime(dialect_.phrases.failure), quote_sql(problem, '\''))));
 }
 
@@ -170,10 +177,8 @@ std::string ViewSql::irregularity() const
     std::string condition = is_incomplete();
     for (ViewColumn const& column : view_.columns) {
         if (column.type == ColumnType::text && !is_plain(view_, column)) {
-            condition += fmt::format(
-                " OR {} > {}",
-                fmt::format(fmt::runtime(dialect_.phrases.byte_length), shown_value_of(column)),
-                max_decisive_text);
+            condition +=
+                fmt::format(" OR octet_length({}) > {}", shown_value_of(column), max_decisive_text);
         }
     }
     return fmt::format("CASE WHEN {} THEN 1 ELSE 0 END", condition);
@@ -226,6 +231,12 @@ ViewStatement ViewSql::find_unready(SelectPage const& page) const
     }
     return {fmt::format("SELECT 1 FROM ({}) found UNION ALL SELECT 1 WHERE NOT {}", search,
                         dialect_.is_valid(unique_index(index).name))};
+}
+
+std::string ViewSql::find_unfilled(ViewColumn const& column) const
+{
+    return fmt::format("SELECT 1 FROM {} WHERE {} AND {} IS NULL LIMIT 1", table(), is_incomplete(),
+                       json_of(column));
 }
 
 ViewStatement ViewSql::find_duplicates(ViewIndex const& index) const
@@ -419,11 +430,18 @@ std::vector<SqlIndex> ViewSql::indexes() const
     for (ViewIndex const& index : view_.indexes) {
         add(query_index(index));
         add(readiness_index(index));
+        Terms shown;
+        bool has_whole_text = false;
+        for (std::size_t const at : columns_of(view_, index)) {
+            ViewColumn const& column = view_.columns[at];
+            shown.push_back(shown_value_of(column));
+            has_whole_text |= shown.back().find("plain_fields") != std::string::npos;
+        }
         ViewColumn const& first = view_.columns[columns_of(view_, index).front()];
         bool const begins_key = first.role == ColumnRole::key && &first == view_.columns.data();
-        if (std::string const shown = shown_value_of(first);
-            has_view && !begins_key && shown != terms_of(index).front()) {
-            add(sql_index(first.name, {shown}, is_not_hidden()));
+        if (has_view && (has_whole_text || (!begins_key && shown[0] != terms_of(index).front()))) {
+            shown.resize(has_whole_text ? shown.size() : 1);
+            add(sql_index(first.name, shown, is_not_hidden()));
         }
     }
     Terms key_parts;
@@ -435,33 +453,44 @@ std::vector<SqlIndex> ViewSql::indexes() const
     }
     all.push_back(sql_index("incomplete", {mark(), "key"}, is_incomplete()));
     if (has_view && !key_parts.empty()) {
+        // With the view's whole condition, SQLite can count the view without reading a row.
         all.push_back(sql_index("key", key_parts, is_in_view()));
     }
-    if (has_view) {
+    if (has_view && !dialect_.phrases.indexes_whole_text) {
         all.push_back(sql_index("irregular", {irregularity()}, irregularity() + " = 1"));
     }
     return all;
 }
 
 // The indexes serve the regular rows, and the others are normally few. PostgreSQL uses the indexes
-// for a join or an order only if the parts of the union have no WHERE of their own.
+// for a join or an order only if the parts of the union have no WHERE of their own. SQLite would
+// use none in an aggregate over a union.
 std::string ViewSql::view_definition() const
 {
-    Terms names;
-    std::string regular = fmt::format("{} AND {} <> 1 AS \"@shown\"", is_in_view(), irregularity());
-    std::string irregular = irregularity() + " = 1";
+    bool const is_union = !dialect_.phrases.indexes_whole_text;
+    auto const& unfilled = dialect_.unfilled_columns;
+    Terms names, regular, irregular;
     for (ViewColumn const& column : view_.columns) {
         if (column.type != ColumnType::opaque) {
+            bool const is_checked = !is_union && (is_plain(view_, column) ||
+                                                  std::ranges::count(unfilled, column.name) != 0);
             names.push_back(quote_sql(column.name, '"'));
-            regular += fmt::format(",\n    {} AS {}", shown_value_of(column), names.back());
-            irregular += ",\n    " + checked_value_of(column);
+            irregular.push_back(checked_value_of(column));
+            regular.push_back(fmt::format(
+                "{} AS {}", is_checked ? irregular.back() : shown_value_of(column), names.back()));
         }
     }
+    if (names.empty() || !is_union) { // The subquery makes the view read-only.
+        return fmt::format("SELECT {}\nFROM (SELECT * FROM {} WHERE {}) g",
+                           names.empty() ? "NULL AS grain"
+                                         : fmt::to_string(fmt::join(regular, ",\n    ")),
+                           table(), unfilled.empty() ? is_in_view() : is_not_hidden());
+    }
     return fmt::format(
-        "SELECT {0}\nFROM (SELECT {1}\n    FROM {3}\nUNION ALL SELECT {2}\n    FROM {3}) g"
-        " WHERE \"@shown\"",
-        names.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(names, ", ")), regular,
-        irregular, table());
+        "SELECT {0}\nFROM (SELECT {1},\n    {4} AND {5} <> 1 AS \"@shown\" FROM {3}\n"
+        "UNION ALL SELECT {2},\n    {5} = 1 FROM {3}) g WHERE \"@shown\"",
+        fmt::join(names, ", "), fmt::join(regular, ",\n    "), fmt::join(irregular, ",\n    "),
+        table(), is_in_view(), irregularity());
 }
 
 std::string ViewSql::view_mark() const

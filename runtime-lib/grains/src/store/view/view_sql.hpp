@@ -27,7 +27,7 @@ struct SqlPhrases {
     std::string index_manner = {};   ///< Follows CREATE INDEX and DROP INDEX.
     bool orders_by_constant = false; ///< ORDER BY must include a column that WHERE has fixed.
     std::string begin_writing;       ///< Begins a transaction that changes the schema.
-    std::string byte_length;         ///< A format for the number of bytes in a text.
+    bool indexes_whole_text = false; ///< An index entry has no limit, so a view needs no union.
     /// A format for a condition that fails with a literal as its message. It reads the column
     /// `key`, because a constant would fail as soon as the statement is planned.
     std::string failure;
@@ -82,6 +82,9 @@ public:
     virtual std::vector<std::string> create_view_guarded(GrainView const& view) const = 0;
 
     SqlPhrases const phrases;
+    /// Without a union, a view checks an indexed column only if it is among these, which some rows
+    /// lack. No index serves a checked column, so the view is replaced after the backfill.
+    std::vector<std::string_view> unfilled_columns;
 
 protected:
     explicit SqlDialect(SqlPhrases own_phrases) : phrases(std::move(own_phrases)) {}
@@ -120,6 +123,9 @@ public:
     /// Returns a statement that yields the rows with which `BuildUniqueIndex` is refused.
     ViewStatement find_duplicates(ViewIndex const& index) const;
 
+    /// Returns a statement that yields a row if some grain lacks the column.
+    std::string find_unfilled(ViewColumn const& column) const;
+
     /// Returns the name of the table that has the rows of the grain type.
     std::string table() const;
     /// Returns how the names of the grain type's indexes begin, in every version of the program.
@@ -148,6 +154,7 @@ private:
     Terms terms_of(ColumnType type, JsonPaths const& paths) const;
     Terms terms_of(ViewIndex const& index) const;
     std::string shown_value_of(ViewColumn const& column, std::string_view guard = {}) const;
+    std::string json_of(ViewColumn const& column) const;
     std::string checked_value_of(ViewColumn const& column) const;
     std::string irregularity() const;
     std::string key_if_row_has(ViewIndex const& index) const;

@@ -216,6 +216,7 @@ struct BackfillState {
     SchemaCheck schema_check{};
     Duration unique_build_due;
     bool is_mixed = false;          // the last result of `has_mixed_unique_indexes`
+    bool has_renewed_view = false;  // after the first backfill
     bool has_search_failed = false; // in the last pass
     // The position of the retry among the failed rows. It is empty once all have been retried.
     std::optional<FindIncomplete> failed_search = FindIncomplete{.after = {}, .lists_failed = true};
@@ -261,9 +262,16 @@ public:
                 co_await updating;
                 FindIncomplete search;
                 Task<bool> filling = fill_all(store, search);
-                co_await filling;
+                bool const has_finished = co_await filling;
                 Task<> retrying = retry_failed(store);
                 co_await retrying;
+                // See `SqlDialect::unfilled_columns`.
+                if (has_finished && has_found_rows_ && !view_.name.empty() &&
+                    !std::exchange(state_->has_renewed_view, true)) {
+                    schema_check_ = {};
+                    Task<> renewing = update_schema(store);
+                    co_await renewing;
+                }
             }
             if (state_->is_unique_build_due(now()) && (is_responsible() || state_->is_mixed)) {
                 Task<> building = build_unique_indexes(host_.store());
@@ -373,6 +381,7 @@ private:
             if (found.rows.empty()) {
                 co_return found.status == StoreStatus::done;
             }
+            has_found_rows_ = true;
             Task<bool> filling = fill_page(store, found.rows);
             bool const is_filled = co_await filling;
             if (!is_filled || found.rows.size() < search.limit) {
@@ -446,6 +455,7 @@ private:
 
     GrainHost& host_;
     std::shared_ptr<BackfillState> const state_;
+    bool has_found_rows_ = false;
     GrainType const& type_ = state_->type;
     GrainView const& view_ = type_.exposed->view;
     SchemaCheck& schema_check_ = state_->schema_check;

@@ -30,7 +30,6 @@ SqlPhrases postgresql_phrases()
         // PostgreSQL sorts unless the order includes an expression that is null.
         .orders_by_constant = true,
         .begin_writing = "BEGIN",
-        .byte_length = "octet_length({})",
         .failure = "CAST({} || left(CAST(length(key) AS text), 0) AS boolean)",
     };
 }

@@ -30,7 +30,7 @@ SqlPhrases sqlite_phrases()
         // SQLite sorts if the order includes an expression that is constant.
         .orders_by_constant = false,
         .begin_writing = "BEGIN IMMEDIATE",
-        .byte_length = "length(CAST({} AS BLOB))",
+        .indexes_whole_text = true,
         .failure = "json_extract(length(key), {})",
     };
 }
@@ -363,13 +363,21 @@ private:
 
     ViewResult execute(GrainView const& view, UpdateSchema update)
     {
+        SqliteDialect dialect;
+        for (ViewColumn const& column : view.columns) {
+            if (!view.name.empty() && column.type != ColumnType::opaque &&
+                !is_plain(view, column) &&
+                first_number(prepared(ViewSql(view, dialect).find_unfilled(column)))) {
+                dialect.unfilled_columns.push_back(column.name);
+            }
+        }
         std::vector<SchemaObject> existing;
-        SqliteStatement objects(*connection_, sqlite_dialect().select_schema_objects(view).c_str());
+        SqliteStatement objects(*connection_, dialect.select_schema_objects(view).c_str());
         while (objects.step()) {
             existing.push_back({objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
         }
         objects.reset();
-        for (std::string const& change : schema_changes(view, sqlite_dialect(), existing, update)) {
+        for (std::string const& change : schema_changes(view, dialect, existing, update)) {
             connection_->run(change.c_str());
         }
         return {StoreStatus::done};
