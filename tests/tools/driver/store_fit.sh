@@ -9,9 +9,11 @@ export XDG_STATE_HOME=$work/state
 mkdir first
 cat >first/bank.jan <<'TEXT'
 enum Tier { Basic, Gold }
+struct Home { street: String }
 message AccountMsg { Add(Reply[i64]) }
 grain Account(bank: String, owner: String, tier: Tier) implements AccountMsg do
     var coins: i64
+    var home: Home
     receive do
         | Add(reply) => do
             coins += 1
@@ -41,6 +43,8 @@ expect_code 0 "new, empty store '$work/bank.db'"
 
 version field 's/coins/balance/'
 expect_refusal field/bank.jan '@was("coins")'
+version moved '/var coins/d; s/coins/home.coins/; s/street: String/&, coins: i64/'
+expect_refusal moved/bank.jan 'bank.Account.home.coins is new'
 version file '' ledger.jan
 expect_refusal file/ledger.jan '@name("bank.Account")'
 version enum 's/Basic, Gold/Basic, Silver, Gold/'
@@ -55,6 +59,18 @@ run run --store bank.db replaced/bank.jan
 expect_output 1
 run run --store bank.db first/bank.jan
 expect_output 2
+
+# A fix of the release that has run last starts, although the newest one has other fields.
+version added 's/var home/var email: String\n    &/; /var coins/d; /coins +=/d; s/(coins)/(0)/
+    s/^grain/@ignores("coins", "points") grain/'
+version fixed 's/coins/balance/; s/var balance/@was("coins") &/'
+for release in first added first fixed; do
+    run run --store other.db $release/bank.jan
+    expect_code 0
+done
+expect_output 3
+run run --store other.db field/bank.jan
+expect_code 2 "is stored as \`coins\`"
 
 version optional 's/coins: i64/coins: ?i64/; s/coins += 1//; s/send(coins)/send(0)/'
 run schema diff first/bank.jan optional/bank.jan

@@ -213,6 +213,11 @@ private:
         });
         auto const last_run = std::ranges::max_element(
             found->second, {}, [](Version const& one) { return one.row.stored_at; });
+        // A release that only repeats the names of the last one has renamed nothing.
+        auto const changes =
+            compare_layouts(last_run->schema.state(), own.state(), LayoutUse::state);
+        bool const adds_name = std::ranges::count(changes, LayoutDifference::Kind::added,
+                                                  &LayoutDifference::kind) != 0;
         std::vector<Misfit> all;
         for (Version const& version : found->second) {
             auto pairs = bind_shared_arguments(version.schema, own);
@@ -221,7 +226,7 @@ private:
                 if (find_key_misfits(version.schema, newest->schema).empty()) {
                     std::ranges::move(find_key_misfits(before, now), std::back_inserter(all));
                 }
-                if (&version == &*newest || &version == &*last_run) {
+                if ((adds_name && &version == &*newest) || &version == &*last_run) {
                     std::ranges::move(find_renames(before, now), std::back_inserter(all));
                 }
             }

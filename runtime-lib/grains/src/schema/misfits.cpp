@@ -76,20 +76,39 @@ std::vector<Misfit> find_renames(Schema const& before, Schema const& now)
     }
     detail::StateTypes const types(now);
     auto const revision = static_cast<std::uint32_t>(before.revision());
-    for (LayoutDifference const& one :
-         compare_layouts(before.state(), now.state(), LayoutUse::state, now.name())) {
-        if (one.kind != LayoutDifference::Kind::removed || one.counterpart.empty() ||
-            now.ignores(one.member.name) || before.ignores(one.counterpart)) {
+    auto const changes = compare_layouts(before.state(), now.state(), LayoutUse::state, now.name());
+    auto const is_checked = [&](LayoutDifference const& one) {
+        return !types.is_frame(static_cast<std::uint32_t>(std::stoul(one.path)));
+    };
+    // A field may also have moved into or out of a struct.
+    auto const added = std::ranges::find_if(changes, [&](LayoutDifference const& one) {
+        return one.kind == LayoutDifference::Kind::added && one.is_of_field() && is_checked(one);
+    });
+    for (LayoutDifference const& one : changes) {
+        std::string const& name = one.member.stored_name;
+        bool const may_have_moved =
+            one.counterpart.empty() && added != changes.end() && one.is_of_field();
+        std::string const& other = may_have_moved ? added->member.name : one.counterpart;
+        if (one.kind != LayoutDifference::Kind::removed || other.empty() || now.ignores(name) ||
+            before.ignores(other) || !is_checked(one) ||
+            !is_left_alone(types, revision, static_cast<std::uint32_t>(std::stoul(one.path)))) {
             continue;
         }
-        auto const variable = static_cast<std::uint32_t>(std::stoul(one.path));
-        if (!types.is_frame(variable) && is_left_alone(types, revision, variable)) {
-            found.push_back(
-                {one.place,
-                 fmt::format("is gone, and `{}` is new. If it was renamed, write @was(\"{}\") "
-                             "before the new name. If not, write @ignores(\"{}\") before the grain",
-                             one.counterpart, one.member.stored_name, one.member.name)});
-        }
+        std::string const cure =
+            may_have_moved
+                ? fmt::format("is gone, and {} is new. If it has moved, write a `migrate` step",
+                              added->place)
+            : other == one.member.name
+                ? fmt::format("is stored as `{0}`. To keep its data, write @was(\"{0}\") before it",
+                              name)
+                : fmt::format("is gone, and `{}` is new. If it was renamed, write @was(\"{}\") "
+                              "before the new name",
+                              other, name);
+        found.push_back(
+            {one.place,
+             fmt::format(
+                 "{}. To give up the stored values, write @ignores(\"{}\") before the grain", cure,
+                 name)});
     }
     return found;
 }

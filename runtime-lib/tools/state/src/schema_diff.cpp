@@ -32,7 +32,7 @@ void compare_keys(Schema const& before, Schema const& now, std::vector<Differenc
                                           "`migrate` step")});
         } else if (one.kind == LayoutDifference::Kind::removed && is_enum_or_flags(one.reader) &&
                    std::ranges::count(all, one.place, &Difference::place) == 0) {
-            all.push_back({!now.ignores(one.member.name), one.place,
+            all.push_back({!now.ignores(one.member.stored_name), one.place,
                            "is gone, so the grains that have it in their key are not read"});
         }
     }

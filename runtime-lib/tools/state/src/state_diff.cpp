@@ -309,7 +309,7 @@ void compare_fields(Schema const& before, Schema const& now, std::vector<Differe
     if (chain.empty()) {
         TypeChanges changes = compare_types(now.name(), old_state, new_state);
         std::erase_if(changes, [&](LayoutDifference const& one) {
-            return is_unread(one) && now.ignores(one.member.name);
+            return is_unread(one) && now.ignores(one.member.stored_name);
         });
         found = describe_stored(changes);
     } else {
