@@ -79,8 +79,12 @@ void apply_project_in(Project const& project, fs::path const& folder, CommandLin
         add_package_modules(load);
     }
     line.options.needs_named_store = line.command == Command::build && project.names_store;
+    // The store knows a program by its name, which must survive a file name such as `shop-1.1`.
+    // The name of a program without a named store is also that of its default store, and stays.
+    bool const is_program = line.command == Command::build || line.command == Command::run;
+    line.options.program_name = is_program && project.names_store ? project.name : "";
     line.project_name = project.name;
-    if (line.command == Command::run || line.command == Command::build) {
+    if (is_program) {
         for (std::string const& client : project.clients) {
             line.clients.push_back((folder / client).string());
         }

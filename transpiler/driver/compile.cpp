@@ -32,6 +32,7 @@ GenerateOptions generate_options(Loaded const& loaded, Options const& options)
     chosen.lowering.wrap = options.analyze.wrap;
     chosen.lowering.main = !options.load.no_main;
     chosen.lowering.needs_named_store = options.needs_named_store;
+    chosen.lowering.program_name = options.program_name;
     chosen.lowering.tests = options.analyze.tests && options.test_main;
     chosen.is_incremental = options.is_incremental;
     chosen.tool_version = JANUS_VERSION;

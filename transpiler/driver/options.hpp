@@ -32,6 +32,7 @@ struct Options {
     std::string out_folder;         // where the C++ will be written; empty if unknown
     bool line_directives = true;    // false with --no-line
     bool needs_named_store = false; // the executable must not use the default store
+    std::string program_name;       // instead of the executable's, or empty
     bool test_main = false;         // the program runs its tests
     bool is_incremental = false;    // see emit::Build
     LinePaths line_paths = LinePaths::as_given;

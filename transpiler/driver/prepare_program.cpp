@@ -61,6 +61,7 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain,
     ContentHash hash;
     hash.add(toolchain.identity).add(options.load.working_folder).add(options.load.module_root);
     hash.add(options.analyze.profile).add(packages_key(options.load.packages, pkg_config));
+    hash.add(options.program_name);
     hash.add(options.chosen ? component_list(options.chosen->components) : "");
     ProjectTests const tests = options.load.project_tests.value_or(ProjectTests{});
     for (auto const* list : {&options.load.files, &options.load.siblings,

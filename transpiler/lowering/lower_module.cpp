@@ -239,6 +239,9 @@ public:
         }
         if (!unit_.main.empty() || unit_.runs_tests) {
             unit_.program_name = module.path.substr(module.path.rfind('/') + 1); // npos + 1 is 0
+            if (!options_.program_name.empty()) {
+                unit_.program_name = options_.program_name;
+            }
         }
         return std::move(unit_);
     }

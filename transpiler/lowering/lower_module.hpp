@@ -16,6 +16,7 @@ struct LowerOptions {
     bool main = true;               // the entry module gets its `int main`
     bool tests = false;             // `int main` runs the tests
     bool needs_named_store = false; // `int main` refuses the default store
+    std::string program_name = {};  // replaces that of the entry module
 };
 
 cpp::Unit lower_module(semantics::Program const& program, semantics::Module const& module,

@@ -97,6 +97,19 @@ for name in '${DATABASE_URL}' '~/bank.db' '"bank.db"' $'bank.db\r' ' bank.db'; d
     start first/bank --store "$name"
     expect_code 2 'the name of the store has'
 done
+
+# A project's executable knows its name and that it needs a store, wherever it is copied to.
+mkdir shop && cd shop || exit 2
+printf 'store = "shop.db"\n[project]\nname = "shop"\nentry = "main.jan"\n' >janus.toml
+cp ../first/bank.jan main.jan
+run run
+sed -i 's/Account(/Wallet(/' main.jan
+run build -o ../shop-1.1
+cd .. || exit 2
+start ./shop-1.1
+expect_code 2 'names a store'
+start ./shop-1.1 --store shop/shop.db
+expect_code 2 '@name("main.Account")'
 [[ ! -e state ]] || fail "the default store was created"
 
 finish
