@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -383,55 +385,77 @@ std::string column_beside(SqliteTokens tokens, std::size_t parameter)
     return {};
 }
 
-// Returns a value from the first rows of a column, or null if there is none or no such column.
-SqlValue sample_of(sqlite3* connection, std::string const& table, std::string const& column)
+// Returns whether the parameter at this position is an argument of one of SQLite's time functions.
+bool is_converted(SqliteTokens tokens, std::size_t at)
 {
-    SqlValue sample;
-    if (sqlite3_table_column_metadata(connection, nullptr, table.c_str(), column.c_str(), nullptr,
-                                      nullptr, nullptr, nullptr, nullptr) == SQLITE_OK) {
-        char* const code = sqlite3_mprintf(
-            R"(SELECT a FROM (SELECT "%w" AS a FROM "%w" LIMIT 100) WHERE a IS NOT NULL)",
-            column.c_str(), table.c_str());
-        sqlite3_stmt* query = nullptr;
-        sqlite3_prepare_v2(connection, code, -1, &query, nullptr);
-        sqlite3_free(code);
-        if (query != nullptr && sqlite3_step(query) == SQLITE_ROW) {
-            sample = sqlite_column(query, 0);
-        }
-        sqlite3_finalize(query);
+    for (int depth = 0; at > 1 && depth >= 0;) {
+        --at;
+        depth += tokens[at].is(")") ? 1 : tokens[at].is("(") ? -1 : 0;
     }
-    return sample;
+    return std::ranges::any_of(
+        std::array{"strftime", "date", "time", "datetime", "julianday", "unixepoch"},
+        [&](char const* name) { return tokens[at - 1].is(name); });
 }
 
-// Returns whether it has seen a value. If several tables have the column, one must fit.
+// Returns the values in the first rows of a table, or nothing if it lacks the column. An empty name
+// stands for all columns.
+std::optional<List<SqlValue>> sample_of(sqlite3* connection, std::string const& table,
+                                        std::string const& column)
+{
+    char* const code = sqlite3_mprintf(column.empty() ? R"(SELECT %w* FROM "%w" LIMIT 100)"
+                                                      : R"(SELECT t."%w" FROM "%w" t LIMIT 100)",
+                                       column.c_str(), table.c_str());
+    sqlite3_stmt* query = nullptr;
+    sqlite3_prepare_v2(connection, code, -1, &query, nullptr);
+    sqlite3_free(code);
+    std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)> const owned(query, &sqlite3_finalize);
+    List<SqlValue> values;
+    while (query != nullptr && sqlite3_step(query) == SQLITE_ROW) {
+        for (int at = 0; at < sqlite3_column_count(query); ++at) {
+            values.push(sqlite_column(query, at));
+        }
+    }
+    return query != nullptr ? std::optional(values) : std::nullopt;
+}
+
+// Looks at the column in each table of the statement, or at all columns if no table has it. One
+// time must have the form of the parameter. Returns whether it has seen a value.
 bool require_form_of_column(sqlite3* connection, SqliteTokens tokens, std::string const& column,
                             std::string_view times)
 {
     std::string advice;
-    for (std::size_t at = 1; at < tokens.size() && !column.empty(); ++at) {
+    bool has_column = false, has_value = false;
+    for (std::size_t at = 1; at < tokens.size(); ++at) {
         auto const precedes_table = [&](char const* word) { return tokens[at - 1].is(word); };
-        if (std::ranges::none_of(std::array{"FROM", "JOIN", "UPDATE", "INTO"}, precedes_table)) {
-            continue;
-        }
-        SqlValue const sample = sample_of(connection, folded_name(tokens[at]), column);
-        auto const* const text = std::get_if<String>(&sample.content);
-        if (auto const time = text != nullptr ? read_sql_time(text->view()) : std::nullopt) {
-            if (sqlite_time_text(*time, times) == *text) {
+        auto const sample =
+            std::ranges::any_of(std::array{"FROM", "JOIN", "UPDATE", "INTO"}, precedes_table)
+                ? sample_of(connection, folded_name(tokens[at]), column)
+                : std::nullopt;
+        has_column |= sample.has_value();
+        for (SqlValue const& value : sample.value_or(List<SqlValue>())) {
+            auto const* const text = std::get_if<String>(&value.content);
+            auto const time = text != nullptr ? read_sql_time(text->view()) : std::nullopt;
+            bool const is_null = std::holds_alternative<std::monostate>(value.content);
+            has_value |= !is_null;
+            if (time && sqlite_time_text(*time, times) == *text) {
                 return true;
             }
-            advice = fmt::format("pass `times: \"{}\"` to `sql.database`, or ", text->view());
-        } else if (text == nullptr && !std::holds_alternative<std::monostate>(sample.content)) {
-            advice = "it has numbers, so ";
+            // Another column may well have numbers or dates.
+            if (time && (!column.empty() || text->contains(":"))) {
+                advice = fmt::format("pass `times: \"{}\"` to `sql.database`, or ", text->view());
+            } else if (!column.empty() && text == nullptr && !is_null) {
+                advice = "it has numbers, so ";
+            }
         }
     }
     if (!advice.empty()) {
         throw sql_error<SqlError::Rejected>(
-            "the column `{}` has times in another form than the parameter, and SQLite would "
-            "compare "
+            "a column has times in another form than the parameter, and SQLite would compare "
             "them wrongly; {}convert the parameter with `strftime` or `unixepoch`",
-            column, advice);
+            advice);
     }
-    return false;
+    return has_column || column.empty() ? has_value
+                                        : require_form_of_column(connection, tokens, "", times);
 }
 
 } // namespace
@@ -446,9 +470,9 @@ bool require_one_form_of_times(sqlite3_stmt* statement, List<SqlValue> const& va
             tokens[at].text[0] == '$' ? String(tokens[at].text.substr(1)).to_int().unwrap_or(0) : 0;
         if (number >= 1 && number <= values.len() &&
             std::holds_alternative<Timestamp>(values[number - 1].content)) {
-            std::string const column = column_beside(tokens, at);
-            has_seen_all &= column.empty() || require_form_of_column(sqlite3_db_handle(statement),
-                                                                     tokens, column, times);
+            has_seen_all &= is_converted(tokens, at) ||
+                            require_form_of_column(sqlite3_db_handle(statement), tokens,
+                                                   column_beside(tokens, at), times);
         }
     }
     return has_seen_all;
