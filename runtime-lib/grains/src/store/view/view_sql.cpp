@@ -463,7 +463,7 @@ std::vector<SqlIndex> ViewSql::indexes() const
 }
 
 // The indexes serve the regular rows, and the others are normally few. PostgreSQL uses the indexes
-// for a join or an order only if the parts of the union have no WHERE of their own. SQLite would
+// for a join or an order only if the first part of the union has no WHERE of its own. SQLite would
 // use none in an aggregate over a union.
 std::string ViewSql::view_definition() const
 {
@@ -488,7 +488,7 @@ std::string ViewSql::view_definition() const
     }
     return fmt::format(
         "SELECT {0}\nFROM (SELECT {1},\n    {4} AND {5} <> 1 AS \"@shown\" FROM {3}\n"
-        "UNION ALL SELECT {2},\n    {5} = 1 FROM {3}) g WHERE \"@shown\"",
+        "UNION ALL SELECT {2},\n    true FROM {3} WHERE {5} = 1) g WHERE \"@shown\"",
         fmt::join(names, ", "), fmt::join(regular, ",\n    "), fmt::join(irregular, ",\n    "),
         table(), is_in_view(), irregularity());
 }
