@@ -216,25 +216,18 @@ std::string_view schema_of(std::string_view type)
     return {};
 }
 
-std::vector<std::string_view> published_schemas()
+std::vector<std::pair<std::string_view, std::string_view>> published_schemas()
 {
-    std::vector<std::string_view> all;
-    for (auto const& [type, json] : program_schemas()) {
-        if (is_published(json)) {
-            all.push_back(json);
-        }
-    }
+    auto all = program_schemas();
+    std::erase_if(all, [](auto const& one) { return !is_published(one.second); });
     return all;
 }
 
 void publish_schemas(Store& store, RowTime now, std::uint32_t rank)
 {
-    for (auto const& [type, json] : program_schemas()) {
-        if (is_published(json)) {
-            publish_record(
-                store, {std::string(schema_type), fmt::format("{} {}", type, checksum_of(json))},
-                std::string(json), now, rank);
-        }
+    for (auto const& [type, json] : published_schemas()) {
+        StoreKey key{std::string(schema_type), fmt::format("{} {}", type, checksum_of(json))};
+        publish_record(store, std::move(key), std::string(json), now, rank);
     }
 }
 

@@ -50,8 +50,8 @@ private:
 std::string_view schema_of(std::string_view type);
 /// Returns null if the program has no schema for the type, as for a grain that is written in C++.
 StateTypes const* state_types_of(GrainType const& type);
-/// Returns the schemas of the types that have rows, as JSON.
-std::vector<std::string_view> published_schemas();
+/// Returns the name and the JSON schema of each type that has rows.
+std::vector<std::pair<std::string_view, std::string_view>> published_schemas();
 /// Stores the schemas that the store lacks, without waiting. Each version of a schema has its own
 /// row, whose bytes never change. `rank` is the revision of a new row, and orders the releases.
 void publish_schemas(Store& store, RowTime now, std::uint32_t rank = 1);

@@ -285,18 +285,13 @@ std::optional<StoreRow> fit_workflow(StoreRow const& row, StateTypes const* type
     return std::nullopt;
 }
 
-std::string unknown_fields_line(GrainType const& type)
-{
-    return fmt::format(
-        "the stored state of {} has fields that the program does not know; they are kept",
-        type.name);
-}
-
 // A renamed field looks like an unknown one. The start has ruled that out if the grain has a
 // schema.
 void report_unknown_fields(GrainContext const& grain, StateReader const& reader, bool has_schema)
 {
-    std::string line = unknown_fields_line(grain.type());
+    std::string line = fmt::format(
+        "the stored state of {} has fields that the program does not know; they are kept",
+        grain.type().name);
     if (has_schema || reader.likely_rename().is_none()) {
         grain.host().report_once(LogLevel::info, std::move(line));
         return;

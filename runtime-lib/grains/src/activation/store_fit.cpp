@@ -124,7 +124,7 @@ public:
                 own_types_.emplace(type->name, type);
             }
         }
-        for (std::string_view const json : published_schemas()) {
+        for (auto const& [type, json] : published_schemas()) {
             own_schemas_.push_back({schema::parse(json)});
         }
     }
@@ -201,9 +201,7 @@ private:
     {
         auto const found = versions_.find(own.name());
         auto const is_own = [&](Version const& one) { return one.schema.facts == own.facts; };
-        auto const is_instance = [&](auto const& one) {
-            return written_name(one.first) == own.name();
-        };
+        auto const is_instance = [&](auto& one) { return written_name(one.first) == own.name(); };
         if (found == versions_.end() || std::ranges::any_of(found->second, is_own) ||
             std::ranges::none_of(stored_types_, is_instance)) {
             return {};
@@ -245,9 +243,7 @@ private:
     // is written in C++ has no schema, and so could not declare that it is no rename.
     bool is_new(std::string const& own) const
     {
-        auto const is_replaced = [&](auto const& entry) {
-            return entry.second.front().schema.ignores(own);
-        };
+        auto const is_replaced = [&](auto& entry) { return entry.second[0].schema.ignores(own); };
         return !stored_types_.contains(own) && !versions_.contains(own) &&
                !schema_of(written_name(own)).empty() &&
                std::ranges::none_of(versions_, is_replaced);
