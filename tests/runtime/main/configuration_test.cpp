@@ -81,9 +81,9 @@ one\ttwo \
 """
         zone = "[a, b]"
         tls = ""
-        workers = 0x10
+        workers = 0x1_0
         observe = true
-        shutdown = 1_500
+        shutdown = "1500ms"
         offers = [
             "a", # the first
             'b c',
@@ -93,7 +93,7 @@ one\ttwo \
     for (char const* const line :
          {R"(cluster = "C:\\a # \"b\"")", R"(node = "one\ttwo é😀\u007f\u0000\n")",
           R"(zone = "[a, b]")", R"(tls = "")", "workers = 16", "observe = true", "serve = false",
-          R"(shutdown = "1500")", R"(offers = ["a", "b c"])", R"(log_level = "info")"}) {
+          R"(shutdown = "1500ms")", R"(offers = ["a", "b c"])", R"(log_level = "info")"}) {
         CHECK_THAT(settings(printed), ContainsSubstring(std::string(line) + '\n'));
     }
     CHECK(settings(Project(printed.out).run({"--print-config"})) == settings(printed));

@@ -11,7 +11,15 @@ from pathlib import Path
 
 from nodes import Node
 from postgresql import Server
-from processes import attempt, expect, expect_equal, expect_output, run, shifted_clock, wait_until
+from processes import (
+    Process,
+    attempt,
+    expect_equal,
+    expect_output,
+    run,
+    shifted_clock,
+    wait_until,
+)
 
 FIND_TABLE = "SELECT name FROM janus_types WHERE type = 'safe_defaults.Page'"
 source = Path(__file__).with_suffix(".jan")
@@ -39,16 +47,16 @@ def check_queries():
     # The damaged state keeps the backfill from finishing.
     table = in_sqlite(FIND_TABLE).split("'")[1]
     in_sqlite(forget.format(table) + ", checksum = checksum + 1")
-    node = Node("filling", program, "--store=views.db")
+    node = Process([program, "--store=views.db"], "filling.log")
     wait_until(lambda: "pages.link is not filled yet" in in_sqlite("SELECT link FROM pages"),
                "the view refuses the column")
-    node.drain()
+    node.kill()
     in_sqlite(f"UPDATE {table} SET checksum = checksum - 1")
-    node = Node("filled", program, "--store=views.db")
+    node = Process([program, "--store=views.db"], "filled.log")
     plan = "EXPLAIN QUERY PLAN SELECT count(*) FROM pages WHERE link = 'a'"
     wait_until(lambda: "SEARCH" in in_sqlite(plan), "the view uses its index again")
     expect_equal(in_sqlite("SELECT count(DISTINCT link) FROM pages"), "[(2,)]")
-    node.drain()
+    node.kill()
 
 
 def check_old_clock():

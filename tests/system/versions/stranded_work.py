@@ -9,6 +9,7 @@ from sqlite_store import on_grains
 NO_POSTS = (r"\.post\(", ".send(")
 NO_KEYS = (r'key: (step|\$".*?"), |@idempotency.*', "")
 NO_HOOK = (r"(?s)on_reminder.*?\n    end", "")
+NO_REMINDERS = (r"self\.remind\(.*", "println()")
 
 
 def posts_in(table):
@@ -23,7 +24,7 @@ def expect_objection(text, source):
 def check_sender_without_posts():
     """The sender has also lost its hook and `@persist(.turn)`."""
     lazy = ("grain Account", r"@persist(.interval(1.hours)) \g<0>")
-    source = write_version("lazy", NO_POSTS, NO_KEYS, NO_HOOK, lazy)
+    source = write_version("lazy", NO_POSTS, NO_KEYS, NO_HOOK, NO_REMINDERS, lazy)
     expect_objection("has lost `on_reminder`", source)
     store = Store("sqlite", "lazy")
     run(old, "closed", "remind", "first")
@@ -52,7 +53,8 @@ def check_missing_receiver():
     run("janusc", "state", "outbox", "drop", "bank.Account", *dropped)
     for post in returned:
         run("janusc", "state", "outbox", "return", "bank.Account", *post)
-    store.finish_work(build(write_version("missing", (r"\bLedger\b", "Journal"))))
+    replaced = (r"\bLedger\b", "Journal"), ("grain Journal", r'@ignores("bank.Ledger") \g<0>')
+    store.finish_work(build(write_version("missing", *replaced)))
     expect_equal(posts_in("dead"), [post for post in returned if post not in handled])
 
 

@@ -83,6 +83,7 @@ grain Wrong implements Msg do
     var lines: [WrongLine]
     receive do | _ => println(lines) end
 end
+@ignores("coins")
 grain Purse implements Msg do
     var amount: i64
     receive do | _ => println(amount) end
@@ -128,7 +129,7 @@ TEXT
 run run old/shop.jan -- fill
 expect_code 0
 run run new/shop.jan
-expect_code 0 'Nothing is stored for `amount`: if it had another name, write @was("that name")' \
+expect_code 0 \
     '`lines[0].name` is stored as a string, struct or collection, but the program expects i64'
 expect_output '[Line { name: "cup" }, Line { name: "jug" }] {"a": Line { name: "pot" }}
 [Item { name: "cup", n: 1, tags: ["new"], at: Some(Place { row: 9 }) }]

@@ -23,7 +23,7 @@ cp output deployed.json
 mkdir next
 changed() { # SED-SCRIPT EXIT-CODE TEXT [FILE]
     sed "$1" bank.jan >"next/${4:-bank.jan}"
-    run schema diff deployed.json "next/${4:-bank.jan}"
+    run schema diff deployed.json "next/${4:-bank.jan}" --accept no-rollback
     expect_code "$2"
     if [ -z "$3" ]; then
         expect_output ''

@@ -129,7 +129,8 @@ refused "--cache: 'maybe' is not true or false" --cache=maybe
 refused "--cache takes no separate value; write --cache=false" --cache false
 refused "--pin: the value is not a whole number from 0 to 255" --pin hunter2
 refused "did you mean '--api-key'?" --apikey=hunter2
-JANUS_WAIT=soon refused "'soon' is not a duration, such as 500ms or 30s (from JANUS_WAIT)"
+JANUS_WAIT=soon refused \
+    "'soon' is not a duration with a unit, such as 500ms or 30s (from JANUS_WAIT)"
 refused_in_file "--port: '-1' is not a whole number from 0 to 65535" 'port = -1'
 refused_in_file "'port' must be an integer, without quotes" 'port = "80"'
 refused_in_file "'peers' must be an array, and each element a string" 'peers = ["a", 1]'

@@ -116,7 +116,7 @@ expect_output '["caf�",1]'
 mkdir next
 changed() { # SED-SCRIPT EXIT-CODE TEXT
     sed "$1" zoo.jan >next/zoo.jan
-    run schema diff zoo.jan next/zoo.jan
+    run schema diff zoo.jan next/zoo.jan --accept no-rollback
     expect_code "$2"
     grep -qF -- "$3" output || fail "after $1 the diff does not say '$3' but: $(cat output)"
 }

@@ -149,7 +149,7 @@ expect_output '1 1'
 { kill -9 "$host" && wait "$host"; } 2>/dev/null
 
 diff_says() { # EXIT-CODE TEXT...
-    run schema diff old/shop.jan new/shop.jan
+    run schema diff old/shop.jan new/shop.jan --accept no-rollback
     expect_code "$1"
     for text in "${@:2}"; do
         grep -qF -- "$text" output || fail "the diff does not say '$text' but: $(cat output)"

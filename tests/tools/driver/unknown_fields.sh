@@ -110,7 +110,7 @@ expect_output '3/1 2/2 [3/3] Some(4/4) {5: 5/5, 6: 6/6} 0
 1/1 2/2 [3/3, 3/0, 3/0] Some(4/4) {5: 5/5, 6: 6/6} 0
 1/1 2/2 [3/3] Some(4/0) {5: 5/5, 6: 6/6} 0'
 
-run schema diff old/shop.jan new/shop.jan
+run schema diff old/shop.jan new/shop.jan --accept no-rollback
 sed -ni 's/^note: shop.\(.*\): the old version \(keeps it, but\|cannot read\) .*/\1/p' output
 expect_output "$(printf '%s\n' Cart.{shelf.renewed,shelf.items[],chosen,by_key[].1,set[]}.mark \
     Cart.set Lazy.chosen.mark)"

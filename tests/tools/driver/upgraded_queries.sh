@@ -74,11 +74,11 @@ version retyped '@revision(2)' Account '@index var rank: i64 = 5; var had_rank: 
 run schema diff optional/bank.jan retyped/bank.jan
 grep -q 'rank: changes with the revision' output || fail "$called misses the retyped column"
 
-# A renamed field without `@was` is reported although a step runs.
+# A renamed field without `@was` is refused although a step runs.
 version renamed '@revision(2)' Account 'var balance: i64; migrate from 1 to 2 do end'
 JANUS_STORE=renamed.db call first a 1
-JANUS_STORE=renamed.db call renamed a 2
-expect_code 0 'has fields that the program does not know' '@was('
+JANUS_STORE=renamed.db run run renamed/bank.jan -- a 2
+expect_code 2 'does not fit its store' '@was("coins")'
 
 # A deleted step may have changed any column.
 version stepless '@revision(2)' Account 'var coins: i64'

@@ -24,7 +24,7 @@ func main() -> !void do
     match args() do
         ["add", name] => println($3(name).ask(.Add)?)
         ["forget", name] => $3(name).ask(.Forget)?
-        _ => println($3.all(limit: 3)?, $3.all(after: "c")?)
+        _ => println($3.all(limit: 3)?, $3.all(after: "c", limit: null)?)
     end
 end
 TEXT
@@ -64,14 +64,14 @@ grep -q 'error: club.Card: cannot read a state' output || fail "$called accepts 
 expect_run first 2 add a
 
 # A step keeps the fields that it does not mention.
-version counted '' Card visits ''
+version counted '@ignores("coins")' Card visits ''
 expect_run counted 1 add b
 expect_run first 1 add b
 expect_run bonus 102 add b
 expect_run counted 2 add b
-export JANUS_STORE=club.db
 
 # A field that a schema migration has removed is not reset by a rollback; the row is refused.
+export JANUS_STORE=points.db
 expect_run first 1 add b
 expect_run points 2 add b
 expect_run first '' add b

@@ -214,7 +214,7 @@ review wait 's/Red/@was("Red") Pink/'
 review wait 's/size: i64/@json("n") &/'
 review wait 's/flag: bool/flag: i64/'
 review wait 's/fail Error.refused../return/'
-safe '' 's/Red/&, Green/'
+verdict 1 'no-rollback' 's/Red/&, Green/'
 
 # An operation depends on all declarations of its types, unless it is known not to.
 release <<'END'
