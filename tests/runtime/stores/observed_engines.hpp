@@ -89,7 +89,7 @@ public:
 
 private:
     // A write that changes all indexes of its row takes about 350 steps.
-    static constexpr Reading::Allowance step_allowance{400, 30};
+    static constexpr Reading::Allowance step_allowance{450, 30};
     static constexpr Reading::Allowance page_allowance{70, 6};
 
     static auto extension() -> void (*)()

@@ -16,8 +16,8 @@ using janus::detail::StoreKind;
 TEST_CASE("a misspelt URL or a connection string is not taken for a file", "[store]")
 {
     for (char const* const address :
-         {"Postgresql://ann:hunter@db", " postgresql://db", "\"postgresql://db\"", "postgres:/db",
-          "postgresql:shop", "postgresql//ann:hunter@db", "jdbc:postgresql://db", "ann:hunter@db",
+         {"Postgresql://ann:hunter@db", "postgres:/db", "postgresql:shop",
+          "postgresql//ann:hunter@db", "jdbc:postgresql://db", "ann:hunter@db",
           "db/shop?password=hunter", "Host=db;Password=hunter", "host = db", "file:shop.db",
           "--serve"}) {
         CAPTURE(address);
@@ -25,6 +25,8 @@ TEST_CASE("a misspelt URL or a connection string is not taken for a file", "[sto
                           ContainsSubstring("neither a file nor a URL") &&
                               !ContainsSubstring("hunter"));
     }
+    CHECK_THROWS_WITH(janus::open_store(" postgresql://db", ""), ContainsSubstring("white space"));
+    CHECK_THROWS_WITH(janus::open_store("\"postgresql://db\"", ""), ContainsSubstring("quotes"));
     for (char const* const address : {"shop#1.db", "ann@home.db", "./a:b=c@d", "data/10:00.db"}) {
         CHECK(parse_store_address(address).engine.kind == StoreKind::file);
     }

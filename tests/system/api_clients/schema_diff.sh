@@ -89,7 +89,7 @@ expect 's/\.Close\], views: \[\.Items, /.Close, .Items], views: [/' \
     'error: Shop.Items: was a live view, is a call'
 expect 's/name: String\)/name: String, floor: i64)/' 'error: Shop.key: had 1 parts, has 2'
 expect 's,/v1,/v2,' 'error: Shop: has moved from /v1 to /v2'
-expect 's/^@name/@persist(.interval(100.millis)) @name/' \
+expect 's/^@name/@persist(.interval(100.millis)) @name/; s/var orders/@transient &/' \
     'error: Shop: is no longer stored after every turn, so it refuses repeatable calls'
 expect 's/grain Shop/grain Store/; s/\[Shop\]/[Store]/; s/, \.Hang.*\.Close\], views: .*/])/' \
     'error: Shop: is no longer exposed under this name' \

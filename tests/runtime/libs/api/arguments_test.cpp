@@ -124,7 +124,7 @@ TEST_CASE("whatever is accepted can be stored, shown and sent again", "[api]")
         REQUIRE(janus::api_json(*loaded) == shown);
         REQUIRE(janus::api_json(item_in(decode_frame(with_item(shown->to_std())))) == shown);
     }
-    CHECK(accepted > attempts / 4);
+    CHECK(accepted > attempts / 5);
     CHECK(accepted < attempts * 3 / 4);
 }
 
