@@ -2,7 +2,8 @@ janus_add_component(admin USES cluster)
 if(NOT TARGET janus_admin)
   return()
 endif()
-janus_optimise_for_size(admin FAST src/admin/otlp/otlp_encoding.cpp) # It encodes every span.
+# These files encode every span, and every row of a dump.
+janus_optimise_for_size(admin FAST src/admin/otlp/otlp_encoding.cpp src/admin/state_json.cpp)
 
 # The dashboard's files are embedded, so that a program serves them without any download.
 set(dashboard "${CMAKE_CURRENT_SOURCE_DIR}/dashboard")

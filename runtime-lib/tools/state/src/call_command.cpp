@@ -23,6 +23,7 @@
 #include <janus/values/text/text.hpp>
 #include <janus/values/time_values.hpp>
 
+#include "admin/state_json.hpp"
 #include "client/client_frames.hpp"
 #include "client/node_connection.hpp"
 #include "codec/encoded_fields.hpp"
@@ -33,7 +34,6 @@
 #include "program/command_line.hpp"
 #include "program/declared_options.hpp"
 #include "roles/cluster_network.hpp"
-#include "schema/state_json.hpp"
 #include "seams/real_world.hpp"
 #include "transport/tcp_net.hpp"
 #include "values/error_text.hpp"

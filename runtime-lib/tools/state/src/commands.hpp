@@ -5,8 +5,8 @@
 #include <span>
 #include <string>
 
+#include "admin/state_json.hpp"
 #include "open_store.hpp"
-#include "schema/state_json.hpp"
 #include "values/utf8.hpp"
 
 namespace janus::tool {

@@ -14,13 +14,13 @@
 #include <janus/values/text/text.hpp>
 
 #include "activation/grain_types.hpp"
+#include "admin/state_json.hpp"
 #include "codec/change_log.hpp"
 #include "commands.hpp"
 #include "commit/grain_state.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
 #include "schema/schema.hpp"
-#include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
 #include "store_census.hpp"
 #include "workflows/stored_workflow.hpp"

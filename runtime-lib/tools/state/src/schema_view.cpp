@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "admin/state_json.hpp"
 #include "commands.hpp"
-#include "schema/state_json.hpp"
 #include "store/store_engine.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/view_sql.hpp"

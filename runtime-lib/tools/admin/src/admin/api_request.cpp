@@ -10,8 +10,8 @@
 #include <janus/encoding.hpp>
 
 #include "admin/grain_json.hpp"
+#include "admin/state_json.hpp"
 #include "http/header_values.hpp"
-#include "schema/state_json.hpp"
 #include "transport/ip_address.hpp"
 
 namespace janus::detail {

@@ -2,9 +2,9 @@
 #include "admin/grain_json.hpp"
 
 #include "activation/grain_types.hpp"
+#include "admin/state_json.hpp"
 #include "delivery/grain_ids.hpp"
 #include "posts/post_sender.hpp"
-#include "schema/state_json.hpp"
 
 namespace janus::detail {
 

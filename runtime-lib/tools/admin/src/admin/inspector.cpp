@@ -8,13 +8,13 @@
 
 #include "activation/incarnation.hpp"
 #include "admin/grain_json.hpp"
+#include "admin/state_json.hpp"
 #include "admin/stored_grains.hpp"
 #include "delivery/stored_posts.hpp"
 #include "message/mailbox/inbox_level.hpp"
 #include "message/signal.hpp"
 #include "peer/peer.hpp"
 #include "roles/cluster_member.hpp"
-#include "schema/state_json.hpp"
 #include "schema/state_types.hpp"
 #include "workflows/stored_workflow.hpp"
 

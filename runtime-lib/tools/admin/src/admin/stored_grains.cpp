@@ -9,12 +9,12 @@
 #include "activation/grain_host.hpp"
 #include "activation/row_reading.hpp"
 #include "admin/grain_json.hpp"
+#include "admin/state_json.hpp"
 #include "commit/grain_state.hpp"
 #include "delivery/stored_message.hpp"
 #include "delivery/stored_posts.hpp"
 #include "message/runtime.hpp"
 #include "queries/column_fields.hpp"
-#include "schema/state_json.hpp"
 #include "store/view/columns.hpp"
 #include "task/until.hpp"
 

@@ -9,10 +9,10 @@
 #include <janus/values/text/text.hpp>
 
 #include "../store_census.hpp"
+#include "admin/state_json.hpp"
 #include "codec/change_log.hpp"
 #include "rehearsal.hpp"
 #include "schema/schema.hpp"
-#include "schema/state_json.hpp"
 #include "store/hashes.hpp"
 #include "wire/required_fields.hpp"
 

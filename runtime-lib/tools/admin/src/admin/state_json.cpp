@@ -1,7 +1,7 @@
 // The first half of this file decodes bytes to JSON, and the second half encodes JSON. The keys of
 // grains use both, because a `GrainRef` contains one.
 
-#include "schema/state_json.hpp"
+#include "admin/state_json.hpp"
 
 #include <algorithm>
 #include <bit>
