@@ -143,6 +143,8 @@ void Scheduler::stop_threads()
     if (alarm_ != nullptr) {
         alarm_->stop();
     }
+    LockGuard const guard(shared_lock_);
+    is_closed_ = true;
 }
 
 bool Scheduler::block_until(std::function<bool()> const& done, std::int64_t due_milliseconds)
@@ -204,6 +206,9 @@ void Scheduler::push_shared(Runnable& runnable) noexcept
     refuse_if_inherited();
     {
         LockGuard guard(shared_lock_);
+        if (is_closed_) {
+            return;
+        }
         JANUS_DEBUG_ASSERT(shared_last_ != &runnable); // a runnable is queued at most once
         runnable.link = nullptr;
         if (shared_last_ != nullptr) {

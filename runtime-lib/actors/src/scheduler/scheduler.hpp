@@ -213,6 +213,9 @@ private:
     std::atomic<std::int64_t> alarm_due_{TimerWheel::never};
 
     Lock shared_lock_;
+    // The threads have stopped. Queuing a cell would then overwrite `Runnable::in_place`, its own
+    // or its predecessor's, while the node destroys that cell.
+    bool is_closed_ = false;
     Runnable* shared_first_ = nullptr;
     Runnable* shared_last_ = nullptr;
     std::atomic<std::uint32_t> shared_count_{0};
