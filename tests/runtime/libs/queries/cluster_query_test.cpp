@@ -62,6 +62,42 @@ TEST_CASE("a node without a lease answers no query, because it may miss a failov
     CHECK(scores_on(2) == "StorageFailed");
 }
 
+janus::Behaviour count_outcome(std::map<std::string, int>& outcomes)
+{
+    auto finding = find_players<1>(by_score);
+    std::string const outcome = co_await finding;
+    ++outcomes[outcome];
+}
+
+TEST_CASE("queries beyond the store's capacity are refused, and the others succeed", "[query]")
+{
+    int const per_second = GENERATE(70, 500);
+    std::map<std::string, int> outcomes[3];
+    auto settings = Cluster::settings(1, "none");
+    settings.types = program<1>();
+    settings.always_models_store = true;
+    Cluster sim(1, settings);
+    REQUIRE(sim.world.node(0).run([] { return tell_player<1>(1, 1); }));
+    sim.world.store().service_times = {.per_read = janus::milliseconds(20)};
+    auto const offer = [&](int rate, int seconds, std::map<std::string, int>& into) {
+        for (int tick = 0; tick < seconds * 10; ++tick) {
+            for (int i = 0; i < rate / 10; ++i) {
+                janus::detail::start_function(sim.world.node(0).runtime(), count_outcome(into),
+                                              true);
+            }
+            sim.world.run_for(janus::milliseconds(100));
+        }
+    };
+    offer(per_second, 15, outcomes[0]);
+    offer(per_second, 10, outcomes[1]);
+    offer(30, 2, outcomes[0]);
+    offer(30, 3, outcomes[2]);
+    sim.world.run_for(janus::seconds(5));
+    CHECK(outcomes[1]["1=1"] >= 450);
+    CHECK(outcomes[1]["1=1"] + outcomes[1]["Overloaded"] == per_second * 10);
+    CHECK(outcomes[2]["1=1"] == 90);
+}
+
 TEST_CASE("a query after an asynchronous failover shows what the standby has", "[query][cluster]")
 {
     auto settings = Cluster::settings(3, "none");

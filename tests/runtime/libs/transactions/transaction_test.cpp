@@ -465,6 +465,25 @@ TEST_CASE("a held grain shows nothing, and settles after its hold limit", "[clus
     CHECK(bank.balances() == Balances{-1, 1});
 }
 
+TEST_CASE("an outage of the store during a transaction restarts no grain", "[cluster]")
+{
+    using Reach = janus::detail::ModelStore::Reach;
+    Bank bank(GENERATE(1u, 3u));
+    Reach const reach = GENERATE(Reach::refused, Reach::ignored);
+    janus::Duration const outage = milliseconds(GENERATE(1'300, 2'900, 8'000));
+    for (int i = 0; i < 2; ++i) {
+        bank.call(1, pay(2));
+    }
+    for (std::size_t node = 0; node < bank.world.size(); ++node) {
+        bank.world.store().cut(node, outage, reach);
+    }
+    std::string const& payment = bank.begin(1, pay(2));
+    bank.pass(seconds(19));
+    CHECK(payment == "-3");
+    CHECK(bank.count_of("settled") == 0);
+    CHECK(bank.balances() == Balances{-3, 3});
+}
+
 TEST_CASE("the purge keeps a settled row from a late commit for its period", "[cluster]")
 {
     bool const outlasts_period = GENERATE(false, true);

@@ -100,12 +100,14 @@ Duration DelayPredictor::predict_from_progress(std::uint64_t items, std::uint64_
         std::min(time, static_cast<double>(max_predicted_time.nanoseconds()))));
 }
 
+// Without a tenth to spare, a queue that grows slowly would lose asks to their deadlines, and so
+// never become long enough to refuse one.
 bool DelayPredictor::admit(Duration delay, Duration time_left, Duration now) noexcept
 {
     Duration const refused_time =
         has_refused_within(memory, now) ? last_refusal_->time_left : Duration();
     bool const needs_margin = time_left <= refused_time * 2;
-    if (delay < min_refused_delay || delay * (needs_margin ? 2 : 1) <= time_left) {
+    if (delay < min_refused_delay || delay * (needs_margin ? 20 : 11) <= time_left * 10) {
         return true;
     }
     if (time_left * 2 >= refused_time) {

@@ -17,6 +17,7 @@
 #include "message/runtime.hpp"
 #include "queries/backfill.hpp"
 #include "queries/column_fields.hpp"
+#include "queries/query_admission.hpp"
 #include "seams/backoff.hpp"
 #include "store/view/columns.hpp"
 #include "values/assertion.hpp"
@@ -209,6 +210,17 @@ Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, SelectPa
 // A node without a lease may have missed a failover, and may be connected to the former primary.
 Task<ViewResult> select_once(GrainHost& host, GrainType const& type, SelectPage const& page)
 {
+    QueryAdmission::Ticket const ticket(host.runtime(), type, page);
+    if (!ticket.is_admitted()) {
+        host.runtime().overload.add(
+            OverloadReport::Queue::store, type.name,
+            [&] { return fmt::format("an index of {}", type.name); },
+            [&] {
+                return OverloadReport::delay_text("behind other queries", ticket.delay,
+                                                  view_request_timeout);
+            });
+        co_return ViewResult{.refusal = ViewResult::Refusal::overloaded};
+    }
     auto selecting = select_visible(host, type, page);
     ViewResult result = co_await selecting;
     if (result.refusal == ViewResult::Refusal::not_ready &&

@@ -165,6 +165,33 @@ PolledTask<CommitResult> settle_row(GrainContext const& grain, Handover& handove
     }
 }
 
+// A committer repeats its write within a second of the store's return.
+constexpr Duration time_after_outage = seconds(2);
+// A read that takes longer shows that a commit may still be waiting in the store.
+constexpr Duration max_quick_read = milliseconds(250);
+// The failures of other requests may concern another row, and must not hold a grain for ever.
+constexpr Duration max_wait_for_store = minutes(1);
+
+// Settling would fail a commit that only waits for the store, and would restart its grain. This
+// task therefore ends only when `is_decided`, or when that commit has had its chance.
+PolledTask<> outwait_store(GrainContext const& grain, std::function<bool()> is_decided)
+{
+    for (Duration const end = grain.now() + max_wait_for_store;
+         !is_decided() && grain.now() < end;) {
+        Duration const began = grain.now();
+        Completion<LoadResult> reading(grain.cell());
+        grain.storage().store().read({row_of(grain), 0}, reading.callback());
+        co_await until([&] { return is_decided() || reading.is_done(); });
+        if (is_decided() ||
+            (!is_transient(reading.result()) && grain.now() - began <= max_quick_read &&
+             !grain.storage().outage().has_failed_within(time_after_outage))) {
+            co_return;
+        }
+        Countdown const pause(grain.cell(), time_after_outage);
+        co_await until([&] { return is_decided(); }, pause);
+    }
+}
+
 } // namespace
 
 // -- The verdict arrives, or does not
@@ -200,10 +227,19 @@ PolledTask<CommitResult> await_verdict(GrainContext const& grain,
 {
     Countdown const deadline(grain.cell(), limit);
     co_await until([&] { return reply.result() != nullptr || is_contended(grain); }, deadline);
-    Result<TransactionVerdict> const* const result = reply.result();
-    handover->verdict = verdict_in(result);
-    if (result != nullptr ? result->is_ok() || !result->error().maybe_executed()
-                          : grain.runtime().should_inject(bugs::timeout_undoes_turn)) {
+    auto const is_certain = [&] {
+        return reply.result() != nullptr
+                   ? reply.result()->is_ok() || !reply.result()->error().maybe_executed()
+                   : deadline.has_ended() &&
+                         grain.runtime().should_inject(bugs::timeout_undoes_turn);
+    };
+    if (reply.result() == nullptr) {
+        PolledTask<> waiting =
+            outwait_store(grain, [&] { return is_certain() || is_contended(grain); });
+        co_await waiting;
+    }
+    handover->verdict = verdict_in(reply.result());
+    if (is_certain()) {
         bool const is_stored = handover->verdict.kind == TransactionVerdict::done;
         co_return CommitResult{StoreStatus::done,
                                handover->write.expect_etag + (is_stored ? 1 : 0)};

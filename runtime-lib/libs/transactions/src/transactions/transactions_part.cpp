@@ -28,6 +28,7 @@
 #include "store/view/columns.hpp"
 #include "task/until.hpp"
 #include "transactions/handover.hpp"
+#include "transactions/request_shedding.hpp"
 #include "transactions/transaction_bugs.hpp"
 #include "transactions/unique_values.hpp"
 #include "turn/turn_runner.hpp"
@@ -45,6 +46,10 @@ constexpr std::size_t max_transaction_bytes = max_message_bytes - (std::size_t{1
 constexpr std::uint32_t max_refused_writes = 3;
 // No conflict outlasts this many short pauses, so a participant is away and the pauses grow.
 constexpr std::uint32_t max_short_pauses = 50;
+// After a participant has refused a request, the hold limit lets it wait about as long as an ask.
+constexpr std::uint32_t timeouts_after_overload = 3;
+// The pauses have reached their full length after this many conflicts.
+constexpr std::uint32_t min_repetitions_of_overload = 8;
 
 bool has_unique_index(GrainType const& type)
 {
@@ -71,11 +76,13 @@ bool is_too_large(TransactionRequest const& request)
     return bytes > max_transaction_bytes;
 }
 
-TransactionRequest* request_in(Envelope& message)
+// This is what `time_left` returns for a send.
+constexpr Duration no_deadline_left = days(1);
+
+Duration time_of_caller(GrainContext const& grain, GrainTurn const& turn)
 {
-    return message.operations == &payload_operations<TransactionRequest>
-               ? static_cast<TransactionRequest*>(message.payload())
-               : nullptr;
+    ReplySlot const* const caller = std::get<TurnMessage>(turn.code).caller;
+    return caller != nullptr ? time_left(*caller, grain.now()) : no_deadline_left;
 }
 
 // -- one turn, from the start of its handler to its verdict
@@ -121,6 +128,10 @@ public:
         if (Option<AskError> const error = add_enlisted()) {
             co_return {failed, *error};
         }
+        // A request that may wait for long must leave its caller the time for the commit.
+        std::int64_t const left_ms = time_of_caller(grain_, turn).millis();
+        caller_deadline_ =
+            grain_.now() + milliseconds(request_.timeouts == 0 ? left_ms : left_ms / 4 * 3);
         if (!unique_values_.empty()) {
             if (request_.writes.unique_field.is_empty()) {
                 request_.writes.unique_field = String(
@@ -173,8 +184,7 @@ private:
     bool is_last() const { return request_.messages.is_empty() && !request_.to_initiator; }
     bool is_busy() const { return grain_.has_unstored_turns() || grain_.cell().queue != nullptr; }
     Duration time_left() const { return *hold_deadline_ - grain_.now(); }
-    // The write of a grain that has settled fails the whole commit, and restarts the committer. The
-    // second half of the hold is therefore left to the commit and the verdict.
+    // See `useful_time_of`.
     bool is_late() const
     {
         ReplySlot const* const slot = request_.writes.reply.reply_slot();
@@ -220,7 +230,9 @@ private:
     AwaitedReply<TransactionVerdict> forward()
     {
         WithoutCommit const at_once;
-        hold_deadline_ = hold_deadline_.value_or(grain_.now() + hold_limit_of(request_));
+        Duration const half = half_hold_of(request_);
+        hold_deadline_ =
+            hold_deadline_.value_or(std::min(grain_.now() + half, caller_deadline_) + half);
         TransactionRequest next = std::exchange(request_, {TurnHistory(request_)});
         request_.writes.reply = std::move(next.writes.reply);
         AwaitedReply<TransactionVerdict> reply(grain_.cell(), next.writes.reply,
@@ -319,6 +331,7 @@ private:
     TransactionRequest request_; // without the message of this turn
     bool const is_initiator_;
     std::optional<Duration> hold_deadline_; // of all grains, from the first request on
+    Duration caller_deadline_;
     List<EnlistedMessage> enlisted_;
     std::vector<UniqueValue> unique_values_;
 };
@@ -359,6 +372,7 @@ public:
         if (!grain_.incarnation().scheduler().is_between_handlers()) {
             return;
         }
+        shedding_.poll(/*has_requests=*/!waiting_.empty());
         if (grain_.phase() == Phase::running && grain_.is_in_use()) {
             take_plain_call(grain_); // also passes a request at the front to `accept`
         }
@@ -477,6 +491,7 @@ public:
         leave_hold();
         turn_.reset();
         attempt_ = {};
+        shedding_.reset();
         unique_columns_.reset();
         return std::nullopt;
     }
@@ -531,6 +546,12 @@ private:
             (request.lossy_timeline != grain_.host().lossy_timeline() &&
              !grain_.runtime().should_inject(bugs::accepts_outdated_request))) {
             return TransactionVerdict{};
+        }
+        // A turn that ends late is undone, and would only make the next requests late too.
+        bool const do_others_wait = grain_.cell().queue != nullptr || waiting_.size() > 1;
+        if (useful_time_of(request, grain_.now()) <
+            (do_others_wait ? shedding_.time_for_turn() : Duration())) {
+            return TransactionVerdict{again, {AskError::Overloaded{}}};
         }
         StoredMessage const& message = request.messages[0].message;
         if (next.message == nullptr) {
@@ -632,10 +653,23 @@ private:
     // read the enlisted message, as it would for one that can read the post itself.
     TransactionVerdict final_verdict(TransactionVerdict verdict, GrainTurn const& turn)
     {
-        if (verdict.kind != again || !turn_->is_initiator()) {
+        if (!turn_->is_initiator()) {
             return verdict;
         }
+        Duration const time_left = time_of_caller(grain_, turn);
         bool const is_post = turn.cause == TurnCause::post;
+        if (verdict.kind == failed && holds<AskError::MailboxFull>(verdict.error) && !is_post &&
+            time_left == no_deadline_left) {
+            return {again}; // a send waits until the participant's outbox has room
+        }
+        if (verdict.kind != again) {
+            return verdict;
+        }
+        if (time_left != no_deadline_left && is_hopeless(verdict.error, time_left)) {
+            // To call again is the same as to repeat the turn.
+            std::get<TurnMessage>(turn.code).caller->maybe_executed = false;
+            return {failed, {AskError::Overloaded{}}};
+        }
         if (verdict.is_unstorable && ++turn_->request().refused_writes == max_refused_writes) {
             // After a race, the repetition finds the value that is taken. It has not, so two
             // grains of the transaction have set the same value.
@@ -649,6 +683,18 @@ private:
             return TransactionVerdict{failed, {AskError::TransactionNotSupported{}}};
         }
         return verdict;
+    }
+
+    // Returns whether the participants are so busy that no further attempt would end in time.
+    bool is_hopeless(AskError const& cause, Duration time_left)
+    {
+        if (holds<AskError::Overloaded>(cause)) {
+            return hold_limit_of(turn_->request()) >= time_left;
+        }
+        TurnHistory const& history = turn_->request();
+        return holds<AskError::Restarting>(cause) &&
+               history.repetitions >= min_repetitions_of_overload &&
+               wall_time(grain_) - history.first_run > time_left;
     }
 
     void leave_hold()
@@ -691,8 +737,16 @@ private:
     {
         TurnHistory& next = repetition.history = turn_->request();
         next.timeouts += holds<AskError::Timeout>(verdict_.error) ? 1U : 0U;
+        if (holds<AskError::Overloaded>(verdict_.error)) {
+            next.timeouts = std::max(next.timeouts + 1, timeouts_after_overload);
+        }
         next.has_lost_node |= holds<AskError::NodeLost>(verdict_.error);
-        Duration const max = next.repetitions < max_short_pauses ? milliseconds(100) : seconds(1);
+        // Many old transactions would flood a busy grain with their repetitions.
+        std::int64_t const age_ms = (wall_time(grain_) - next.first_run).millis();
+        Duration const max =
+            next.repetitions < max_short_pauses
+                ? std::clamp(milliseconds(age_ms / 4), milliseconds(100), seconds(1))
+                : seconds(1);
         auto const choices = static_cast<std::uint64_t>(
             exponential_delay(milliseconds(1), max, next.repetitions++).millis());
         auto const chosen = static_cast<std::int64_t>(grain_.runtime().random().next() % choices);
@@ -705,6 +759,7 @@ private:
     std::optional<Hold> hold_;
     TransactionVerdict verdict_; // of `turn_`, once `decide` has finished
     Attempt attempt_;            // of `turn_`, if another grain has enlisted it
+    RequestShedding shedding_{grain_};
     // The exposed values as of the last write, if the type has a unique index.
     std::optional<ColumnValues> unique_columns_;
 };
