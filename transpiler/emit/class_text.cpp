@@ -215,6 +215,7 @@ std::string post_traits(cpp::Actor const& actor)
         facts += fmt::format("using returned = {};\n", actor.returned);
     }
     facts += constant_text("std::uint32_t", "max_post_attempts", actor.max_post_attempts);
+    facts += flag_text("droppable", actor.is_droppable);
     facts += constant_text("std::int64_t", "key_retention_ms", actor.key_retention_ms);
     return facts;
 }

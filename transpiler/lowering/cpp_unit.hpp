@@ -202,6 +202,7 @@ struct Actor {
     std::string workflow; // the type of `Workflow[In, Out]`; empty for any other actor
     std::optional<StepTable> step_table;
     std::string max_post_attempts;
+    bool is_droppable = false;
     std::string key_retention_ms;
     std::string idle_timeout_ms;
     std::string expiry_ms;

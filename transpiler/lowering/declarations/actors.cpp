@@ -578,6 +578,7 @@ private:
         if (actor_.returned) {
             made_.returned = module_.spell_global(actor_.returned);
         }
+        made_.is_droppable = actor_.options.is_droppable;
         made_.key_retention_ms = optional_number(actor_.options.key_retention_ms);
         made_.max_post_attempts = optional_number(actor_.options.max_post_attempts);
     }

@@ -79,8 +79,9 @@ public:
     {
         std::string_view const name = annotation.name.text;
         static std::vector<std::string_view> const grains{
-            "lifecycle",   "persist", "revision", "evolve", "name",  "was",    "placement", "retry",
-            "idempotency", "view",    "key",      "expose", "index", "unique", "ignores"};
+            "lifecycle", "persist", "revision",    "evolve",   "name", "was",
+            "placement", "retry",   "idempotency", "view",     "key",  "expose",
+            "index",     "unique",  "ignores",     "droppable"};
         if (actor_.grain && declares_index(annotation)) {
             return; // `resolve_columns` reads it.
         }
@@ -154,6 +155,11 @@ private:
             }
             actor_.options.max_post_attempts =
                 positive_number(environment_, first, annotation.span, max_annotation_count);
+        } else if (name == "droppable") {
+            if (!annotation.arguments.empty()) {
+                return wrong(annotation, "write `@droppable`");
+            }
+            actor_.options.is_droppable = true;
         } else if (name == "idempotency") {
             if (annotation.arguments.size() != 1 || annotation.arguments[0].name.text != "keep") {
                 return wrong(annotation, "write `@idempotency(keep: 1.hours)`");
@@ -174,14 +180,7 @@ private:
                         "remove `@key`, and use a key whose equal values have one encoding, such "
                         "as an integer, a `String` or a sorted list"));
         } else if (name == "placement") {
-            if (annotation.arguments.size() != 1 || actor_.options.is_movable ||
-                actor_.options.is_pinned) {
-                return wrong(annotation,
-                             "write either `@placement(.movable)` or `@placement(.pinned)`");
-            }
-            auto const at = choose(first, annotation.span, {"movable", "pinned"});
-            actor_.options.is_movable = at == 0U;
-            actor_.options.is_pinned = at == 1U;
+            placement(annotation);
         } else if (!is_valid_stored_name(annotation_text(&annotation))) {
             wrong(annotation, "write `@name(\"module.Type\")`");
         } else if (name == "name") {
@@ -196,6 +195,19 @@ private:
                                     "remove `@was` if it has already moved them",
                                     annotation_text(&annotation))));
         }
+    }
+
+    void placement(ast::Annotation const& annotation)
+    {
+        if (annotation.arguments.size() != 1 || actor_.options.is_movable ||
+            actor_.options.is_pinned) {
+            return wrong(annotation,
+                         "write either `@placement(.movable)` or `@placement(.pinned)`");
+        }
+        auto const at =
+            choose(annotation.arguments[0].value, annotation.span, {"movable", "pinned"});
+        actor_.options.is_movable = at == 0U;
+        actor_.options.is_pinned = at == 1U;
     }
 
     void ignores(ast::Annotation const& annotation)

@@ -368,6 +368,7 @@ struct ActorOptions {
     std::optional<std::int64_t> persist_interval_ms;
     bool names_persist = false; // `@persist` is written, and not merely the default
     std::optional<std::int64_t> max_post_attempts; // @retry(times: n)
+    bool is_droppable = false;                     // @droppable
     std::optional<std::int64_t> key_retention_ms;  // @idempotency(keep: ms)
     bool refuses_unknown = false;                  // @evolve(.refuse)
     bool is_movable = false;                       // @placement(.movable)

@@ -139,4 +139,11 @@ private:
 /// for an external service. Panics outside a grain.
 JANUS_NEEDS_GRAINS Option<String> post_id();
 
+/// Returns the error with which the handler of a post asks for another attempt. The turn is undone,
+/// and the post is repeated as after a crash, but the grain keeps running.
+inline Error retry_later()
+{
+    return Error("RetryLater");
+}
+
 } // namespace janus

@@ -204,7 +204,7 @@ void Account::on_Deposit(janus::String from, std::int64_t amount)
 }
 
 // grain Webhook
-// Calls one URL in order, and at least once for each post. The 150 attempts cover a day.
+// Calls one URL in order. The 150 attempts cover a day, and a full outbox drops older posts.
 class Webhook {
 public:
     explicit Webhook(janus::String url_) : url(std::move(url_)) {}
@@ -213,8 +213,8 @@ public:
     void serialize(auto&, unsigned) {}
 
 private:
-    janus::Task<> handle(WebhookMsg& message);
-    janus::Task<> on_Notify(janus::String text);
+    janus::Task<> handle(WebhookMsg& message, janus::Reply<void> acknowledgement);
+    janus::Task<> on_Notify(janus::String text, janus::Reply<void> reply);
 
     janus::String const url;
 };
@@ -223,32 +223,31 @@ janus::Behaviour Webhook::run(janus::Mailbox<WebhookMsg>& inbox)
 {
     for (;;) {
         WebhookMsg& message = co_await inbox.next();
-        janus::Task<> handled = handle(message);
+        janus::Task<> handled = handle(message, inbox.acknowledgement());
         co_await handled;
     }
 }
 
 // Returns the task of the matching arm, or an empty task if that arm never waits.
-janus::Task<> Webhook::handle(WebhookMsg& message)
+janus::Task<> Webhook::handle(WebhookMsg& message, janus::Reply<void> acknowledgement)
 {
     auto& [text] = janus::as<WebhookMsg::Notify>(message);
-    return on_Notify(std::move(text));
+    return on_Notify(std::move(text), std::move(acknowledgement));
 }
 
 // | Notify { text } =>
-janus::Task<> Webhook::on_Notify(janus::String text)
+janus::Task<> Webhook::on_Notify(janus::String text, janus::Reply<void> reply)
 {
-    auto request_task = janus::http_request(
-        "POST", url, text,
-        {.headers = janus::HashMap<janus::String, janus::String>{
-            {"Idempotency-Key", janus::post_id().unwrap_or("")}}});
+    janus::HashMap<janus::String, janus::String> headers{
+        {"Idempotency-Key", janus::post_id().unwrap_or("")}};
+    auto request_task = janus::http_request("POST", url, text, {.headers = headers});
     janus::Result<janus::HttpResponse, janus::NetError> request_result = co_await request_task;
-    if (request_result.is_error()) {
-        throw janus::EscapedError{janus::Error{request_result.error()}};
-    }
-    janus::HttpResponse response = *std::move(request_result);
-    if (response.status >= 300) {
-        janus::panic_with(janus::concat(url, " has responded with ", response.status));
+    std::int64_t const status =
+        request_result.map([](janus::HttpResponse const& sent) -> std::int64_t {
+            return sent.status;
+        }).unwrap_or(0);
+    if (status < 200 || status >= 300) {
+        reply.fail(janus::retry_later());
     }
 }
 
@@ -379,6 +378,7 @@ template struct janus::grain_table<main_::Account>;
 template <> struct janus::actor_traits<main_::Webhook> : janus::actor_interface<main_::Webhook> {
     static constexpr bool hibernates = true;
     static constexpr std::uint32_t max_post_attempts = 150;
+    static constexpr bool droppable = true;
 };
 template struct janus::grain_table<main_::Webhook>;
 

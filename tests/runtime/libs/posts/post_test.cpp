@@ -100,7 +100,7 @@ TEST_CASE("grains that have used posts hibernate, and keep their record of them"
     CHECK(wallets.finish() == "");
 }
 
-TEST_CASE("a sender leaves a full node, and delivers its posts later", "[memory]")
+TEST_CASE("a sender leaves a full node, and delivers its posts once memory is free", "[memory]")
 {
     Wallets wallets(1, "none");
     janus::detail::MemoryGuard& guard = janus::detail::host_of(wallets.runtime()).memory_guard;
@@ -113,10 +113,11 @@ TEST_CASE("a sender leaves a full node, and delivers its posts later", "[memory]
         guard.poll(full);
         wallets.pass(janus::milliseconds(100));
     }
-    guard.poll(0);
-    wallets.pass(janus::seconds(20)); // neither an alarm nor the scan brings the sender back yet
     CHECK(!wallets.row_of(3).has_state);
-    wallets.pass(janus::seconds(10));
+    for (int poll = 0; poll < 50; ++poll) { // neither an alarm nor the scan comes this soon
+        guard.poll(0);
+        wallets.pass(janus::milliseconds(100));
+    }
     CHECK(wallets.marks_of(3) == 1);
 }
 

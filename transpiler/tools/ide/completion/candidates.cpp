@@ -143,6 +143,7 @@ constexpr AnnotationWords all_annotations[] = {
     {"borrowed"},
     {"column"},
     {"consumed"},
+    {"droppable"},
     {"evolve", "keep refuse"},
     {"expose"},
     {"free"},

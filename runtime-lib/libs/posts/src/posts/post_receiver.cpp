@@ -286,12 +286,16 @@ void PostReceiver::stage(TurnOutcome const* outcome)
 void PostReceiver::record(TurnResult result)
 {
     using Ending = TurnResult::Ending;
+    AskError const* const error = result.outcome.refusal();
+    // The last attempt returns the post with the handler's own error.
+    bool const is_retried = error != nullptr && error->name() == retry_later().name() &&
+                            chosen_->crashes + 1 < grain_.type().max_post_attempts;
     if (result.ending == Ending::repeated) {
         deliveries_.front().repetition = std::move(result.repetition);
         park_first_delivery();
-    } else if (result.ending == Ending::failed &&
-               holds<AskError::ActorCrashed>(*result.outcome.refusal())) {
-        report_crash();
+    } else if (is_retried ||
+               (result.ending == Ending::failed && holds<AskError::ActorCrashed>(*error))) {
+        report_crash(is_retried ? "delayed" : "crashed");
     } else {
         return finish_turn(std::move(result.outcome), result.ending == Ending::stored);
     }
@@ -355,9 +359,9 @@ PostReceipt PostReceiver::crash_receipt() const
 }
 
 // The sender learns of the crash from the receipt of its next delivery, at the latest.
-void PostReceiver::count_crash(BegunPost const& post)
+void PostReceiver::count_crash(BegunPost const& post, std::string_view event)
 {
-    grain_.runtime().get<GrainMetrics>().posts.increment("crashed");
+    grain_.runtime().get<GrainMetrics>().posts.increment(event);
     crashed_.set(post.sender, post.run);
 }
 
@@ -386,10 +390,10 @@ void PostReceiver::blame_write(std::uint64_t write_id)
     }
 }
 
-void PostReceiver::report_crash()
+void PostReceiver::report_crash(std::string_view event)
 {
     JANUS_ASSERT(unencoded_.has_value());
-    count_crash(*unencoded_);
+    count_crash(*unencoded_, event);
     deliveries_.front().attempt = {}; // no commit follows
     send_receipt(crash_receipt());
 }

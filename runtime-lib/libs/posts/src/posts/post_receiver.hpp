@@ -57,8 +57,8 @@ public:
     bool is_in_turn() const { return is_in_turn_; }
     /// Returns a string that identifies the post of the present turn among all posts.
     String id_of_turn() const;
-    /// Notifies the sender that the handler of the post has crashed.
-    void report_crash();
+    /// Notifies the sender that the handler of the post has crashed. `event` is for the metrics.
+    void report_crash(std::string_view event = "crashed");
     /// Reports that the state has been encoded. `write_id` is that of a write which the store gets
     /// at once, so that it holds no other turn, or else 0.
     void note_encoded(std::uint64_t write_id);
@@ -99,7 +99,7 @@ private:
     bool expects_stale_sender() const;
     Reply<PostNumber> request_report() const;
     void forget_first_delivery();
-    void count_crash(BegunPost const& post);
+    void count_crash(BegunPost const& post, std::string_view event = "crashed");
     PostReceipt crash_receipt() const;
     void send_receipt(PostReceipt receipt);
 

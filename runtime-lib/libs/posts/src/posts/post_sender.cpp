@@ -142,6 +142,8 @@ constexpr Duration max_delivery_backoff = minutes(1);
 // In a cycle of full outboxes, only the oldest delivery can advance, and each takes one backoff.
 constexpr Duration max_backoff_while_full = seconds(1);
 constexpr Duration min_logged_delay = minutes(1);
+// A receiver that works off a burst within this time loses nothing.
+constexpr Duration min_droppable_delay = seconds(5);
 
 } // namespace
 
@@ -313,6 +315,34 @@ Option<String> PostSequence::on_receipt(PostReceipt const& receipt, PostNumber l
     return none;
 }
 
+bool PostSequence::is_droppable() const
+{
+    if (pending().size() < 2 ||
+        (!is_retrying() && wall_time(grain_) - oldest().made_at < min_droppable_delay)) {
+        return false;
+    }
+    GrainType const* const type = find_grain_type(grain_.host(), receiver_.type.view());
+    return type != nullptr && type->is_droppable;
+}
+
+// The protocol is working on the first post. A delivery in flight may have some of the others, but
+// its receipt acknowledges only the posts that are still pending. A workflow waits for its call.
+std::size_t PostSequence::drop_older_posts()
+{
+    auto const first = numbers_.end() - std::ssize(pending()) + 1;
+    auto const last = first + std::ssize(pending()) / 2;
+    auto const dropped = std::ranges::remove_if(first, last, [this](PostNumber number) {
+        bool const is_message = state_.stored().outbox.at(number).kind == PostKind::message;
+        if (is_message) {
+            state_.remove(number);
+        }
+        return is_message;
+    });
+    std::size_t const count = dropped.size();
+    numbers_.erase(dropped.begin(), last);
+    return count;
+}
+
 void PostSequence::report_delay()
 {
     delayed_post_.reset();
@@ -396,8 +426,29 @@ void PostSender::poll()
     start_sequences();
     if (state_.is_changed() || state_.is_full(grain_.type())) {
         remove_handled();
+        drop_posts();
     }
     clean_up_if_due();
+}
+
+// Each step halves the longest backlog, so the search is rare beside the posts that it drops.
+void PostSender::drop_posts()
+{
+    while (state_.is_full(grain_.type()) && !state_.has_too_many_dead_letters()) {
+        auto const longest = std::ranges::max_element(sequences_, {}, [](auto const& one) {
+            return one.second.is_droppable() ? one.second.pending().size() : 0;
+        });
+        std::size_t const count = longest != sequences_.end() && longest->second.is_droppable()
+                                      ? longest->second.drop_older_posts()
+                                      : 0;
+        if (count == 0) {
+            return;
+        }
+        grain_.runtime().get<GrainMetrics>().posts.add(static_cast<double>(count), "dropped");
+        grain_.runtime().warn(fmt::format("the outbox of {} is full, so it drops {} posts to {}",
+                                          grain_.text(), count,
+                                          text_of_id(grain_.host(), longest->first)));
+    }
 }
 
 void PostSender::continue_sequence(GrainId const& receiver)

@@ -111,6 +111,11 @@ public:
     bool poll() { return task_.poll(); }
     /// Returns true if the last delivery has failed, or has crashed its handler.
     bool is_retrying() const { return delayed_post_.has_value(); }
+    /// Returns true if the receiver does not keep up, and has declared that it may lose posts.
+    bool is_droppable() const;
+    /// Removes the older half of the pending posts from the outbox, except the first one, and
+    /// returns their number.
+    std::size_t drop_older_posts();
 
 private:
     PolledTask<> deliver_all();
@@ -181,6 +186,7 @@ private:
     void distribute_new_posts();
     void continue_sequence(GrainId const& receiver);
     void start_sequences();
+    void drop_posts();
     void clean_up_if_due();
 
     GrainContext const& grain_;

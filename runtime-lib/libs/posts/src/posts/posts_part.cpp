@@ -17,6 +17,7 @@
 #include "activation/part_kind.hpp"
 #include "actor/cold_state.hpp"
 #include "commit/grain_bugs.hpp"
+#include "commit/grain_metrics.hpp"
 #include "delivery/stored_message.hpp"
 #include "message/call_chain.hpp"
 #include "message/mailbox/admission.hpp"
@@ -231,6 +232,8 @@ constexpr Duration recovery_delay_after_crash = milliseconds(50);
 // A sender that was evicted while it retried stays out of memory for this long, so that receivers
 // that are away for hours cannot fill the node with their senders.
 constexpr Duration recovery_delay_after_eviction = seconds(30);
+// Beyond this many retrying sequences on a node, their senders leave even if memory is not short.
+constexpr std::size_t max_retrying_sequences = 10'000;
 // Every sender repeats a failed delivery within a minute, and so within this time.
 constexpr Duration post_isolation_time = minutes(2);
 
@@ -307,6 +310,9 @@ public:
             active_->sender.only_retries()) {
             active_->recovery_delay = recovery_delay_after_eviction;
             active_->state.postpone_recovery(wall_time(grain_) + active_->recovery_delay);
+            if (MemoryGuard& guard = grain_.host().memory_guard; guard.is_short()) {
+                guard.resume_when_free(address_of(grain_.cell()).generation);
+            }
         }
     }
 
@@ -356,6 +362,7 @@ public:
                 grain_.incarnation().state().has_changed(Moment::mid_turn)) {
                 posts.sender.clean_up(); // the row is about to be written anyway
             }
+            leave_if_crowded();
             // A post that has been chosen was checked against the marks as they are now.
             if (!posts.receiver.has_turn()) {
                 posts.pruning.poll();
@@ -486,6 +493,16 @@ private:
     {
         auto const* const field = grain_.incarnation().state().hidden.find<PostState>();
         return field != nullptr && field->is_pruning_requested;
+    }
+
+    void leave_if_crowded()
+    {
+        IdleTracker& idle = grain_.incarnation().idle();
+        if (active_->sender.only_retries() && !has_unstored_variables(grain_.type()) &&
+            grain_.runtime().get<GrainMetrics>().oldest_post.item_count() >
+                max_retrying_sequences) {
+            idle.eviction = std::max(idle.eviction, IdleTracker::Eviction::requested);
+        }
     }
 
     // A grain without `Persist::turn` can have an outbox only because another version has left one.

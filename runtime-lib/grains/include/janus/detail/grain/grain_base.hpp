@@ -92,6 +92,7 @@ struct GrainType {
     bool is_pinned;                  // `@placement(.pinned)`
     bool has_session;                // some field is tagged `Session.Replicated`
     bool posts;                      // the grain's code calls `GrainRef::post`
+    bool is_droppable;               // `@droppable`
     std::uint32_t max_post_attempts; // `@retry(times: n)`
     std::uint32_t max_outbox_posts;  // the outbox is full at this length
     Duration key_retention;          // `@idempotency(keep: …)`

@@ -208,6 +208,8 @@ template <class T> constexpr auto returned_protocols_of() -> Protocols (*)()
 template <class T>
 concept Posts = actor_traits<T>::posts;
 template <class T>
+concept IsDroppable = actor_traits<T>::droppable;
+template <class T>
 concept HasTransientState = actor_traits<T>::has_transient_state;
 template <class T>
 concept InitialStateVaries = actor_traits<T>::initial_state_varies;
