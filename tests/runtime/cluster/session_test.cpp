@@ -119,6 +119,38 @@ TEST_CASE("sessions survive a failover after which all nodes rejoin", "[cluster]
     }
 }
 
+TEST_CASE("a session survives a failover that loses the rows of its copies", "[cluster]")
+{
+    for (std::uint64_t const seed : {1U, 2U, 3U}) {
+        Baskets sim(seed, 3);
+        for (std::int64_t key = 0; key < 9; ++key) {
+            REQUIRE(sim.ask(key, sim.add) == "1");
+        }
+        auto const fail_over = sim.world.store().copy_to_standby();
+        // The standby knows former copies of the first sessions, and nothing of the last three.
+        for (std::int64_t key = 0; key < 12; ++key) {
+            for (std::int64_t move = 0; move < key % 4; ++move) {
+                janus::String const node(World::name_of(static_cast<std::size_t>(key + move) % 3));
+                REQUIRE(sim.world.node(0).run(
+                    [&] { return janus::cluster::migrate(sim.basket(key), node); }));
+                sim.ask(key, sim.read);
+            }
+            sim.ask(key, sim.add);
+        }
+        fail_over();
+        sim.world.run_for(janus::seconds(3));
+        REQUIRE(sim.world.run_until_stable());
+        for (std::int64_t key = 0; key < 12; ++key) {
+            CAPTURE(seed, key);
+            CHECK(sim.ask(key, sim.read) == (key < 9 ? "2" : "1"));
+        }
+        sim.world.run_for(janus::seconds(10));
+        for (std::int64_t key = 0; key < 12; ++key) {
+            CHECK(sim.holders(key).size() == 2);
+        }
+    }
+}
+
 TEST_CASE("a session survives the evacuation of both of its holders", "[cluster]")
 {
     World::Settings sharded = Cluster::settings(3, "none");

@@ -39,6 +39,8 @@ constexpr Duration failed_claim_delay = milliseconds(50);
 constexpr Duration rejoin_time = seconds(10);
 // A node that has given up its id is known to run. This covers one attempt to join that fails.
 constexpr Duration announced_rejoin_time = seconds(30);
+// After a lossy failover, the holders of copies have written the rows again within this time.
+constexpr Duration salvage_time = minutes(2);
 
 // A lease that has lapsed wakes no session when it returns.
 constexpr Duration lease_check_interval = milliseconds(50);
@@ -156,9 +158,10 @@ public:
         }
         if (reply.operation == SessionFrame::refused) {
             refusers_.insert(from);
-        } else if (!reply_) {
-            reply_ = reply.bytes;
+            return;
         }
+        asked_[from] = true;
+        keep_if_later(reply.bytes, reply.epoch, reply.etag);
     }
 
     // Returns whether the session exists and its takeover is complete.
@@ -185,6 +188,16 @@ private:
     };
 
     bool is_opening() const { return user_ && user_->opened; }
+
+    std::uint64_t lossy_timeline() const { return service_.placement.host.lossy_timeline(); }
+
+    void keep_if_later(Bytes const& bytes, std::uint64_t epoch, std::uint64_t etag)
+    {
+        if (!reply_ || std::pair(epoch, etag) > reply_version_) {
+            reply_ = bytes;
+            reply_version_ = {epoch, etag};
+        }
+    }
 
     // The change may have reached a copy, so its callers learn that it may have taken effect.
     void end_user()
@@ -259,10 +272,13 @@ private:
 
     // A copy is installed before the row names it, so it is kept for as long as that write can
     // succeed. The owner counts too, because the epoch of a row that was never written may not
-    // change.
+    // change. A failover may have lost that write, which only a later write rules out.
     void drop_unnamed_copies()
     {
         service_.copies().remove_if(key_, [this](SessionCopy const& copy) {
+            if (copy.lossy_timeline < lossy_timeline()) {
+                return row_.location.lossy_timeline == lossy_timeline();
+            }
             bool const is_too_late =
                 row_.epoch > copy.epoch || row_.etag > copy.etag || row_.owner == self_;
             return copy.id != row_.location.copy && is_too_late;
@@ -275,13 +291,23 @@ private:
     PolledTask<bool> take_copies_over()
     {
         CopyLocation const former = row_.location;
-        if (former.copy == 0) {
+        std::optional<Bytes> bytes;
+        if (former.copy != 0) {
+            PolledTask<std::optional<Bytes>> fetching = fetch_copy();
+            bytes = co_await fetching;
+        }
+        if (!bytes && may_have_lost_location()) {
+            PolledTask<std::optional<Bytes>> salvaging = salvage_copy();
+            bytes = co_await salvaging;
+        }
+        if (!bytes && former.copy == 0) {
             co_return true;
         }
-        PolledTask<std::optional<Bytes>> fetching = fetch_copy();
-        std::optional<Bytes> const bytes = co_await fetching;
         PolledTask<bool> writing = bytes ? replace_copies(*bytes) : erase_copies();
         bool const is_written = co_await writing;
+        if (is_written) {
+            drop_unnamed_copies();
+        }
         if (is_written && !bytes) {
             Runtime& runtime = service_.runtime();
             runtime.get<GrainMetrics>().sessions_lost.increment("copies_lost");
@@ -453,8 +479,10 @@ private:
         }
         for (;;) {
             // The lowest bit is set because a CopyId is never 0.
-            CopyLocation const next{service_.runtime().random().next() | 1, self_,
-                                    service_.choose_backup()};
+            CopyLocation const next{.copy = service_.runtime().random().next() | 1,
+                                    .primary = self_,
+                                    .backup = service_.choose_backup(),
+                                    .lossy_timeline = lossy_timeline()};
             PolledTask<bool> installing =
                 ask_backup(next.backup, {.operation = SessionFrame::install,
                                          .copy = next.copy,
@@ -466,8 +494,8 @@ private:
                 drop_copies(next);
                 continue;
             }
-            service_.copies().add(
-                key_, {next.copy, bytes, self_, self_, row_.epoch, row_.etag, service_.now()});
+            service_.copies().add(key_, {next.copy, bytes, self_, self_, row_.epoch, row_.etag,
+                                         service_.now(), lossy_timeline()});
             PolledTask<Written> writing = write_row(next);
             Written const written = co_await writing;
             if (written != Written::unknown) {
@@ -523,7 +551,7 @@ private:
             if (node == self_ || service_.is_lost(node) || refusers_.contains(node)) {
                 return false;
             }
-            if (asked_.insert(node).second) {
+            if (asked_.try_emplace(node, false).second) {
                 send(node, {.operation = SessionFrame::fetch, .copy = location.copy});
             }
             return true;
@@ -541,6 +569,50 @@ private:
         return awaits_another || may_rejoin(location.primary) || may_rejoin(location.backup);
     }
 
+    // A session without a row is nearly always new, so other nodes are asked for it only until they
+    // have had time to write the rows of their copies.
+    bool may_have_lost_location() const
+    {
+        return row_.location.lossy_timeline < lossy_timeline() &&
+               (row_.location.copy != 0 || service_.copies().find_older(key_, lossy_timeline()) ||
+                service_.now() < service_.sessions.last_eviction.load() + salvage_time);
+    }
+
+    // Yields the latest copy that any member has from before the failover. No primary of that time
+    // is left, because each node has dropped its grains.
+    PolledTask<std::optional<Bytes>> salvage_copy()
+    {
+        begin_request();
+        if (SessionCopy const* const copy = service_.copies().find_older(key_, lossy_timeline())) {
+            keep_if_later(copy->bytes, copy->epoch, copy->etag);
+        }
+        auto const is_awaited = [this](Member const& member) {
+            if (member.status != Member::active || member.id == self_) {
+                return is_expected_back(member) && may_rejoin(member.id);
+            }
+            if (asked_.try_emplace(member.id, false).second) {
+                send(member.id, {.operation = SessionFrame::salvage, .epoch = lossy_timeline()});
+            }
+            return !asked_[member.id] && !refusers_.contains(member.id) &&
+                   !service_.is_silent(member.id);
+        };
+        Countdown const limit = countdown(rejoin_time); // an older version does not reply
+        co_await until(
+            [&] { return std::ranges::count_if(service_.membership().members, is_awaited) == 0; },
+            limit);
+        co_return std::exchange(reply_, std::nullopt);
+    }
+
+    // Returns whether a former member has announced its return, and has no successor yet.
+    bool is_expected_back(Member const& member) const
+    {
+        auto const is_successor = [&](Member const& other) {
+            return other.status == Member::active && other.address == member.address;
+        };
+        return (member.reason == Member::rejoining || member.has_evacuated()) &&
+               std::ranges::none_of(service_.membership().members, is_successor);
+    }
+
     // Returns whether a lost holder of a copy may still come back under a new id. One that has
     // announced this, and has no successor at its address yet, is awaited for longer.
     bool may_rejoin(NodeId node) const
@@ -550,13 +622,8 @@ private:
             member == nullptr ? node != 0
                               : member->has_evacuated() || (member->status == Member::dead &&
                                                             member->reason != Member::proof);
-        auto const is_successor = [member](Member const& other) {
-            return other.status == Member::active && other.address == member->address;
-        };
-        bool const is_expected = member != nullptr &&
-                                 (member->reason == Member::rejoining || member->has_evacuated()) &&
-                                 std::ranges::none_of(service_.membership().members, is_successor);
-        Duration const wait = is_expected ? announced_rejoin_time : rejoin_time;
+        Duration const wait =
+            member != nullptr && is_expected_back(*member) ? announced_rejoin_time : rejoin_time;
         return may_be_running && service_.now() < service_.sessions.last_eviction.load() + wait;
     }
 
@@ -675,8 +742,9 @@ private:
     SessionRow row_; // as it was last seen
 
     std::uint64_t request_ = 0;
-    std::optional<Bytes> reply_; // from the first node that has carried the request out
-    std::set<NodeId> asked_;     // only by `fetch_copy`
+    std::optional<Bytes> reply_; // from a node that has carried the request out
+    std::pair<std::uint64_t, std::uint64_t> reply_version_; // the epoch and the etag of its copy
+    std::map<NodeId, bool> asked_; // for a copy, and whether each has sent one
     std::set<NodeId> refusers_;
 
     std::optional<SessionUser> user_;
@@ -875,7 +943,8 @@ void SessionService::on_frame(NodeId from, SessionFrame const& frame)
     switch (frame.operation) {
     case SessionFrame::install:
     case SessionFrame::update:
-    case SessionFrame::fetch: {
+    case SessionFrame::fetch:
+    case SessionFrame::salvage: {
         SessionFrame reply{.key = frame.key, .request = frame.request};
         bool const is_done = serve_request(from, frame, reply);
         reply.operation = is_done ? SessionFrame::done : SessionFrame::refused;
@@ -905,17 +974,21 @@ bool SessionService::serve_request(NodeId from, SessionFrame const& request, Ses
     if (request.operation == SessionFrame::install) {
         copies_.add(SessionKey(request.key.view()),
                     {request.copy, request.bytes, from, placement.peers.self(), request.epoch,
-                     request.etag, now()});
+                     request.etag, now(), placement.host.lossy_timeline()});
         return true;
     }
-    SessionCopy* const copy = copies_.find(request.key.view(), request.copy);
+    SessionCopy* const copy = request.operation == SessionFrame::salvage
+                                  ? copies_.find_older(request.key.view(), request.epoch)
+                                  : copies_.find(request.key.view(), request.copy);
     if (copy == nullptr) {
         return false;
     }
-    if (request.operation == SessionFrame::fetch) {
+    if (request.operation != SessionFrame::update) {
         copy->is_sealed = true;
         copy->not_checked_before = now() + session_takeover_time;
         reply.bytes = copy->bytes;
+        reply.epoch = copy->epoch;
+        reply.etag = copy->etag;
         return true;
     }
     if (!copy->is_sealed) {

@@ -33,7 +33,8 @@ struct SessionFrame {
         drop,        ///< Deletes a copy. It has no reply.
         adopt,       ///< Reports that the sender has given the row to the receiver. No reply.
         done,        ///< The reply to a request that has succeeded.
-        refused      ///< The reply if the copy is missing, or is sealed against an update.
+        refused,     ///< The reply if the copy is missing, or is sealed against an update.
+        salvage      ///< Like `fetch`, for the latest copy from before the lossy timeline `epoch`.
     };
 
     std::uint8_t operation = 0;
@@ -41,7 +42,8 @@ struct SessionFrame {
     CopyId copy = 0;
     Bytes bytes{};
     std::uint64_t request = 0; ///< A number that the reply repeats.
-    /// For `install`, the version of the row that the write which names the copy will expect.
+    /// For `install`, the version of the row that the write which names the copy will expect. The
+    /// reply to `fetch` and `salvage` repeats that.
     std::uint64_t epoch = 0;
     std::uint64_t etag = 0;
     JANUS_FRAME(session, operation, key, copy, bytes, request, epoch, etag)
@@ -78,6 +80,7 @@ struct SessionCopy {
     std::uint64_t epoch;
     std::uint64_t etag;
     Duration used_at;              ///< The time of the last update, or of the last look at the row.
+    std::uint64_t lossy_timeline;  ///< When it was installed.
     Duration not_checked_before{}; ///< Gives another node time to finish taking the session over.
     bool is_sealed = false;
 };
@@ -102,6 +105,19 @@ public:
             }
         }
         return nullptr;
+    }
+    /// Returns the latest copy that was installed before the given lossy timeline, or null.
+    SessionCopy* find_older(std::string_view key, std::uint64_t lossy_timeline)
+    {
+        SessionCopy* latest = nullptr;
+        for_each(key, [&](SessionCopy& copy) {
+            if (copy.lossy_timeline < lossy_timeline &&
+                (latest == nullptr ||
+                 std::pair(copy.epoch, copy.etag) > std::pair(latest->epoch, latest->etag))) {
+                latest = &copy;
+            }
+        });
+        return latest;
     }
     /// Calls `visit` for each copy of the session.
     template <class Visit> void for_each(std::string_view key, Visit visit)
