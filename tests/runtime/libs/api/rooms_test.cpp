@@ -341,6 +341,29 @@ TEST_CASE("a panic for one caller ends only that caller's view", "[api]")
     CHECK(std::tuple(site.count("join cursed"), site.roster()) == std::tuple(1, "ann"));
 }
 
+TEST_CASE("the viewers of a room whose tick keeps crashing learn that it stands still", "[api]")
+{
+    RoomSite site("Zone", 2);
+    REQUIRE(site.try_place(GENERATE(0U, 1U)));
+    View const& view = site.open("ann").subscribe(site.target("Own"));
+    site.pass(seconds(2));
+    int crashes = 0;
+    on_zone_event = [&](std::string const& event) {
+        if (event == "tick" && crashes >= 0) {
+            ++crashes;
+            janus::panic("", "the tick panics");
+        }
+    };
+    site.pass(seconds(4));
+    for (int i = 0; i < 200; ++i) {
+        REQUIRE(view.status == "stale");
+        site.pass(janus::milliseconds(100));
+    }
+    CHECK(std::exchange(crashes, -1) < 30);
+    site.pass(seconds(8));
+    CHECK(view.status == "live");
+}
+
 TEST_CASE("own views that exceed one reply to another node all arrive", "[api]")
 {
     RoomSite site("Lounge", 2);

@@ -670,6 +670,10 @@ constexpr std::int64_t batches_per_tick = 8;
 constexpr Duration max_poll_backoff = milliseconds(500);
 // A migration is over long before the viewers are told.
 constexpr Duration time_until_stale = seconds(1);
+// A room that has restarted this often, each time within a tick and a second, keeps crashing.
+constexpr std::uint32_t max_quick_restarts = 3;
+// Each poll restarts such a room, and costs the log a crash report.
+constexpr Duration max_restart_backoff = seconds(4);
 
 // Keeps one poll in flight while the feed has viewers. They form one audience, or one for each
 // caller if the message has a `Caller`.
@@ -929,13 +933,33 @@ private:
         return none;
     }
 
+    // A room whose tick crashes replies to the first poll of each activation, but stands still.
+    bool keeps_crashing(PollReply const& reply)
+    {
+        if (!feed_->has_tick()) {
+            return false;
+        }
+        Duration const now = front_end_time();
+        if (std::exchange(activation_, reply.version.activation) != reply.version.activation) {
+            activated_at_ = now;
+            if (++quick_restarts_ > max_quick_restarts) {
+                next_poll_at_ = now + exponential_delay(max_poll_backoff, max_restart_backoff,
+                                                        quick_restarts_ - max_quick_restarts - 1);
+            }
+        } else if (now - activated_at_ > feed_->target.type->room->tick + time_until_stale) {
+            quick_restarts_ = 0;
+        }
+        return quick_restarts_ > max_quick_restarts;
+    }
+
     void end_poll()
     {
         Result<PollReply> const reply = poll_->asking.await_resume();
         std::int64_t const callers = poll_->callers;
         poll_.reset();
-        last_failure_ =
-            reply.is_ok() ? deliver(*reply, callers) : ApiFailure::of_ask(reply.error());
+        last_failure_ = !reply.is_ok()           ? ApiFailure::of_ask(reply.error())
+                        : keeps_crashing(*reply) ? ApiFailure::of_ask({AskError::ActorCrashed{}})
+                                                 : deliver(*reply, callers);
         if (!last_failure_) {
             version_ = reply->version;
             backoff_.reset();
@@ -961,6 +985,9 @@ private:
     ViewVersion version_;
     std::optional<Poll> poll_;
     Option<ApiFailure> last_failure_; // of the polls since the last one that has succeeded
+    std::uint64_t activation_ = 0;    // of the last reply
+    Duration activated_at_;           // when it first replied
+    std::uint32_t quick_restarts_ = 0;
     Duration polled_at_;
     Duration next_poll_at_;
     RetryBackoff backoff_{min_poll_interval, max_poll_backoff};
