@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <charconv>
 #include <cmath>
 #include <cstdint>
@@ -36,6 +37,12 @@ using JsonFailure = boost::system::error_code;
 constexpr std::size_t max_json_depth = 512;
 // Comparing this many keys costs about as much as building an index.
 constexpr std::size_t max_unindexed_members = 16;
+
+// A text can have a node in every second byte, and parsing takes up to this much memory for each.
+constexpr std::size_t bytes_per_node = 3 * sizeof(JsonNode);
+// Smaller documents do not count towards `parsed_nodes`, which all threads share.
+constexpr std::size_t nodes_per_charge = 4'096;
+constinit std::atomic<std::size_t> parsed_nodes{0}; // of the documents that are being parsed
 
 // Owns what the nodes refer to. It is flat, so that destroying a deep document needs no recursion.
 struct JsonDocument {
@@ -93,6 +100,8 @@ std::optional<std::int64_t> exact_integer(std::string_view number)
     return read.ec == std::errc() ? std::optional(value) : std::nullopt;
 }
 
+struct TooManyNodes {};
+
 // The handler of Boost's parser. Returning false would stop the parser. The whole text is passed at
 // once, so a number never arrives in parts.
 class JsonBuilder {
@@ -107,6 +116,13 @@ public:
     JsonBuilder(JsonDocument& document, std::size_t text_size) : document_(document)
     {
         document_.strings.reserve(text_size);
+    }
+    JsonBuilder(JsonBuilder const&) = delete;
+    ~JsonBuilder()
+    {
+        if (nodes_ >= nodes_per_charge) {
+            parsed_nodes -= nodes_ - nodes_ % nodes_per_charge;
+        }
     }
 
     bool on_document_begin(JsonFailure&) { return true; }
@@ -185,6 +201,10 @@ public:
 private:
     bool push(auto content)
     {
+        if (++nodes_ % nodes_per_charge == 0 &&
+            (parsed_nodes += nodes_per_charge) * bytes_per_node > max_value_block()) {
+            throw TooManyNodes();
+        }
         stack_.push_back(JsonNode{content});
         return true;
     }
@@ -212,7 +232,8 @@ private:
     }
 
     JsonDocument& document_;
-    std::vector<JsonNode> stack_;  // the parts of the arrays and objects that are still open
+    std::vector<JsonNode> stack_; // the parts of the arrays and objects that are still open
+    std::size_t nodes_ = 0;
     std::size_t string_start_ = 0; // where the next string begins in `document_.strings`
 };
 
@@ -220,7 +241,7 @@ private:
 
 std::shared_ptr<JsonNode const> read_json(std::string_view text, std::size_t& read,
                                           boost::system::error_code& error)
-{
+try {
     text = without_byte_order_mark(text);
     auto const document = std::make_shared<JsonDocument>();
     boost::json::parse_options options;
@@ -231,6 +252,10 @@ std::shared_ptr<JsonNode const> read_json(std::string_view text, std::size_t& re
         error = boost::json::error::extra_data;
     }
     return error ? nullptr : std::shared_ptr<JsonNode const>(document, &document->root);
+} catch (TooManyNodes const&) {
+    read = 0;
+    error = make_error_code(boost::system::errc::not_enough_memory);
+    return nullptr;
 }
 
 } // namespace janus::detail
@@ -343,7 +368,9 @@ Result<JsonValue, JsonError> JsonValue::parse(std::string_view text)
     JsonValue made;
     made.value_ = detail::read_json(text, read, error);
     if (error) {
-        std::string const problem(detail::encoding_problem(text));
+        std::string const problem(error == boost::system::errc::not_enough_memory
+                                      ? "too many values for the memory limit"
+                                      : detail::encoding_problem(text));
         return JsonError{JsonError::Syntax{static_cast<std::int64_t>(read),
                                            String(problem.empty() ? error.message() : problem)}};
     }

@@ -49,6 +49,11 @@ void limit_value_blocks(std::size_t memory_limit) noexcept
     max_block_size.store(std::min(memory_limit / 3, max_possible_block));
 }
 
+std::size_t max_value_block() noexcept
+{
+    return max_block_size.load(std::memory_order_relaxed);
+}
+
 void* allocate_value(std::size_t size)
 {
     check_block(size);

@@ -47,7 +47,7 @@ struct Serving {
 
 // The idle timeout is long, because few clients retry a request that races with the close.
 constexpr std::int64_t max_idle_ms = 300'000;
-// All request bodies together may use this many times `max_body` bytes.
+// All request bodies together may use this many times `max_body` bytes, or a third of the memory.
 constexpr std::size_t max_concurrent_bodies = 8;
 
 // Appends the Date header, which each thread formats at most once a second.
@@ -425,8 +425,8 @@ private:
         }
         std::size_t const max_body = std::min(static_cast<std::size_t>(server_.limits.max_body),
                                               SIZE_MAX / max_concurrent_bodies);
-        return body_memory_->try_resize(bytes, SharedLimit::request_bodies,
-                                        max_concurrent_bodies * max_body) &&
+        std::size_t const limit = std::min(max_concurrent_bodies * max_body, max_value_block());
+        return body_memory_->try_resize(bytes, SharedLimit::request_bodies, limit) &&
                (!is_complete || body_memory_->try_pin());
     }
 

@@ -14,6 +14,8 @@ namespace janus::detail {
 
 /// Sets the memory limit of the process in bytes. One block may then take a third of that limit.
 void limit_value_blocks(std::size_t memory_limit) noexcept;
+/// Returns that third.
+std::size_t max_value_block() noexcept;
 
 /// Returns a block with the default alignment of `operator new`.
 void* allocate_value(std::size_t size);
