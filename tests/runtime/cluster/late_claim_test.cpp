@@ -236,6 +236,24 @@ TEST_CASE("a read keeps the late write of a dead host from succeeding", "[cluste
     check_scenario(scenario, "Z Z", bugs::reads_without_fencing, "Z Za");
 }
 
+TEST_CASE("a turn without a write keeps the late claim of a dead node from succeeding", "[cluster]")
+{
+    // The last request is a writing message that changes nothing.
+    for (JarRequest const look : {JarRequest(), JarRequest{Action::tell, 'x', Pantry::on_third}}) {
+        for (std::int64_t const jar : {Pantry::cold, Pantry::missing}) {
+            CAPTURE(jar);
+            Pantry sim;
+            sim.begin_slowly(slow_write, jar, add_a, 1);
+            REQUIRE(sim.provisional_turns == 1);
+            sim.world.freeze(1, seconds(12));
+            sim.world.run_for(seconds(10));
+            std::string const first = sim.ask(jar, look, 2);
+            sim.world.run_for(seconds(4));
+            CHECK(sim.ask(jar, {}, 2) == first);
+        }
+    }
+}
+
 TEST_CASE("the sends of two turns keep their order, although neither turn writes", "[cluster]")
 {
     auto const scenario = [](Pantry& sim) {

@@ -89,4 +89,21 @@ TEST_CASE("the last serving node leaves a starting node only what that node call
     }
 }
 
+TEST_CASE("a node that is too old for a grain gives it to a starting caller", "[cluster]")
+{
+    Grains sim(4, with_declared_readiness(2));
+    sim.world.node(1).ready();
+    sim.pass(janus::seconds(2));
+    REQUIRE(sim.ask(1, 1, 1) == "1");
+    janus::deactivate(sim.world.node(1).grain<Tally>(1));
+    sim.pass(janus::seconds(200)); // the cell is released, so the row will be read again
+    sim.world.store().rows().begin()->second.revision = 2;
+    janus::detail::Placement& placement = sim.world.member(1).placement();
+    janus::detail::MembershipView view = *placement.membership();
+    view.find(sim.world.peers(0).self())->program.types = {{janus::String("world_test.Tally"), 2}};
+    placement.set_membership(view);
+    CHECK(sim.ask(1, 0) == "1");
+    CHECK((sim.hosted(0) == 1 && sim.hosted(1) == 0));
+}
+
 } // namespace world_test

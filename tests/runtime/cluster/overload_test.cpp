@@ -4,9 +4,11 @@
 
 #include <janus/cluster.hpp>
 
+#include "activation/health.hpp"
 #include "activation/row_reading.hpp"
 #include "load_generator.hpp"
 #include "peer/peer.hpp"
+#include "roles/cluster_member.hpp"
 
 namespace world_test {
 
@@ -513,6 +515,39 @@ TEST_CASE("asks for a stalled link are dropped at their deadline, or refused", "
     CHECK(sim.logged("ms for the link") == 1);
     sim.run_for(seconds(8));
     CHECK(outcomes[""] == 2);
+    CHECK(sim.finish() == "");
+}
+
+TEST_CASE("a node whose memory stays full gives up its grains, and gets no others", "[overload]")
+{
+    std::size_t const full = GENERATE(0U, 1U); // the first node makes the calls
+    LoadGenerator sim(3);
+    auto& host = janus::detail::host_of(sim.world.node(full).runtime());
+    auto const pass = [&](Duration time, std::int64_t percent) {
+        for (Duration const end = sim.now() + time; sim.now() < end;) {
+            host.memory_guard.poll(host.runtime().memory_limit_bytes / 100 * percent);
+            sim.run_for(milliseconds(10));
+        }
+    };
+    sim.repeat({keys_below(60)}, 60, {});
+    pass(seconds(2), 10);
+    pass(seconds(5), 82);
+    Outcomes const& old_grains = sim.offer({keys_below(60)}, 40, seconds(3));
+    Outcomes const& new_grains = sim.offer({sim.new_keys()}, 40, seconds(3));
+    pass(seconds(5), 82);
+    CHECK(old_grains.count("") == old_grains.size());
+    CHECK(new_grains.count("") == new_grains.size());
+    CHECK(sim.world.member(full).placement().hosted.total() == 0);
+    CHECK(sim.world.member(full).readiness_problem() ==
+          "is out of memory, but other nodes are not");
+    REQUIRE(health_problems(host).size() == 1);
+    CHECK(health_problems(host)[0].reason == "memory");
+
+    pass(seconds(7), 10);
+    CHECK(health_problems(host).empty());
+    sim.offer({sim.new_keys()}, 40, seconds(1));
+    pass(seconds(3), 10);
+    CHECK(sim.world.member(full).placement().hosted.total() > 0);
     CHECK(sim.finish() == "");
 }
 

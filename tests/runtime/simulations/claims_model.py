@@ -208,22 +208,25 @@ class World:
 
 # Each variant has a seed that is known to reveal it, and the search begins there.
 BROKEN_LATE_CLAIMS = {
-    "a write ignores the owner": 12,
-    "a write ignores the epoch": 465,
-    "a write ignores the etag": 30,
-    "a write ignores the write id": 1516,
-    "a write ignores the lock of the former owner": 5,
-    "an insert overwrites": 2,
-    "a write claims for the id that the node has when the write runs": 43,
+    "a write ignores the owner": 148,
+    "a write ignores the epoch": 21999,
+    "a write ignores the etag": 27,
+    "a write ignores the write id": 1900,
+    "a write ignores the lock of the former owner": 18,
+    "an insert overwrites": 16,
+    "a write claims for the id that the node has when the write runs": 553,
     "a later message is answered from the read": 8,
-    "a read comes from a former primary": 271,
-    "a read does not claim the row of a dead member": 6850,
-    "a participant has no row": 146,
-    "a participant has a row that was never written": 23406,
+    "a read comes from a former primary": 26,
+    "a read does not claim the row of a dead member": 40673,
+    "a read does not claim after a death": 2454,
+    "a write that claims never expires": 48048,
+    "a claim that fences is purged at once": 22188,
+    "a participant has no row": 33,
+    "a participant has a row that was never written": 19342,
     "settling only reads": 8,
-    "settling needs no lease": 138,
-    "a message is repeated after an unknown outcome": 3,
-    "an insert is sent again after an unknown outcome": 700,
+    "settling needs no lease": 15,
+    "a message is repeated after an unknown outcome": 8,
+    "an insert is sent again after an unknown outcome": 3244,
 }
 
 # A write appends to the bytes that it has read, which the purge can rewrite in another `layout`.
@@ -237,7 +240,8 @@ class LateClaims:
 
     A node that waits for a request may wait for any time, and a write that a participant has handed
     over may run at any time. The model assumes that a request which its node has given up does not
-    outlive the row, because the store ends the former session when it opens a new one.
+    outlive the row, because the store ends the former session when it opens a new one. A "read" is
+    any turn that writes nothing.
     """
 
     def __init__(self, seed, bug):
@@ -250,6 +254,7 @@ class LateClaims:
         self.values = [self.row.messages]  # all that the grain has had
         self.pending, self.given_up, self.former_primary = [], set(), {}
         self.stored, self.repeated, self.fenced, self.provisional_turns = set(), set(), set(), 0
+        self.minute, self.death_minute = 0, None
 
     # -- the store
 
@@ -273,7 +278,10 @@ class LateClaims:
     def is_vacant(self, row):
         return self.status.get(row.owner, "gone") in ("gone", "left", "dead")
 
-    def claiming_write(self, me, base, message, erases):
+    def fences(self):
+        return self.death_minute == self.minute
+
+    def claiming_write(self, me, base, message, erases, minute):
         place = self.nodes.index(me)
 
         def holds(condition, name):
@@ -288,8 +296,11 @@ class LateClaims:
                     and holds(row.epoch == expected.epoch, "epoch")
                     and holds(row.etag == expected.etag, "etag")
                     and holds(row.write_id == expected.write_id, "write id")
-                    and holds(self.status.get(base.owner) != "locked", "lock of the former owner")):
+                    and holds(self.status.get(base.owner) != "locked", "lock of the former owner")
+                    and (minute == self.minute or self.bug == "a write that claims never expires")):
                 return False
+            if me in self.fenced:
+                raise Violation("a write succeeds after a read has shown that it was lost")
             is_renewed = self.bug and self.bug.startswith("a write claims for the id")
             self.give_row(self.nodes[place] if is_renewed else me, base.epoch + 1)
             self.store(base, message, erases)
@@ -334,20 +345,22 @@ class LateClaims:
         self.repeated.add(message)
 
     def handle(self, me, kind):
-        begun = self.begin_read()
+        begun, minute = self.begin_read(), self.minute
         is_confirmed = (me not in self.former_primary
                         or self.bug == "a read comes from a former primary")
         if me not in self.hosts and is_confirmed and self.random.random() < 0.8:
             row = yield from self.read(me)
-            if self.may_run_provisionally(row, kind):
+            if me in self.leases and self.may_run_provisionally(row, kind):
                 self.provisional_turns += 1
                 if kind != "read":
-                    return (yield from self.write_provisionally(me, row, kind))
+                    return (yield from self.write_provisionally(me, row, kind, minute))
                 is_later = self.bug == "a later message is answered from the read"
                 return self.reply(self.begin_read() if is_later else begun, row)
         yield from self.handle_as_owner(me, kind, begun)
 
     def may_run_provisionally(self, row, kind):
+        if kind == "read" and self.fences():
+            return self.is_vacant(row) and self.bug == "a read does not claim after a death"
         if kind == "read" and self.status.get(row.owner) == "dead":
             return self.bug == "a read does not claim the row of a dead member"
         if kind == "enlisted" and row.etag == 0 and self.bug != (
@@ -356,9 +369,9 @@ class LateClaims:
             return False
         return self.is_vacant(row) or row.owner == OUTSIDER  # a read does not test the lock
 
-    def write_provisionally(self, me, base, kind):
+    def write_provisionally(self, me, base, kind, minute):
         message = next(self.ids)
-        write = self.claiming_write(me, base, message, kind == "erase")
+        write = self.claiming_write(me, base, message, kind == "erase", minute)
         if kind == "enlisted" and self.random.random() < 0.7:  # the verdict does not come in time
             self.pending.append(write)
             is_stored = yield
@@ -367,6 +380,7 @@ class LateClaims:
         if is_stored is None and self.bug == "a message is repeated after an unknown outcome":
             is_stored = False
         while is_stored is None and self.bug == "an insert is sent again after an unknown outcome":
+            write = self.claiming_write(me, base, message, kind == "erase", self.minute)
             if (yield from self.request(me, write)):
                 return
             if (yield from self.read(me)).write_id == message:
@@ -448,6 +462,11 @@ class LateClaims:
             self.leases.discard(me)
             has_left = me not in self.handlers and self.random.random() < 0.5
             self.status[me] = "left" if has_left else "dead"
+            self.death_minute = self.death_minute if has_left else self.minute
+
+    def pass_minute(self, _):
+        """The writes that claim expire, and nodes then stop fencing them."""
+        self.minute += 1
 
     def renew(self, me):
         if self.status[me] in ("dead", "left"):
@@ -465,7 +484,9 @@ class LateClaims:
     def purge(self, _):
         row = self.row
         is_unused = self.status.get(row.owner) == "live" and row.owner not in self.handlers
-        if not row.messages and not self.given_up and (is_unused or self.is_vacant(row)):
+        is_kept = self.given_up or (
+            self.fences() and self.bug != "a claim that fences is purged at once")
+        if not row.messages and not is_kept and (is_unused or self.is_vacant(row)):
             self.hosts.pop(row.owner, None)
             self.row = MISSING
         elif row.messages and self.is_vacant(row) and self.random.random() < 0.2:
@@ -486,8 +507,9 @@ class LateClaims:
 
         self.kinds, self.haste = some(1, 1, 1, 1), self.random.choice([0.1, 0.3, 1])
         steps = [self.advance, self.deliver, self.toggle_lease, self.remove, self.renew,
-                 self.run_outsider, self.purge, self.toggle_former_primary]
-        for step in self.random.choices(steps, [12, 8] + some(1, 0.6, 1, 1, 2, 0.2), k=STEPS // 4):
+                 self.run_outsider, self.purge, self.toggle_former_primary, self.pass_minute]
+        weights = [12, 8] + some(1, 0.6, 1, 1, 2, 0.2, 0.3)
+        for step in self.random.choices(steps, weights, k=STEPS // 4):
             step(self.random.choice(self.nodes))
             if any(self.hosts[me][:2] != self.row[:2] for me in self.leases & self.hosts.keys()):
                 raise Violation("a node replies for a grain that it does not own")

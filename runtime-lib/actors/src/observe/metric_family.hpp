@@ -349,6 +349,11 @@ public:
 
     using RuntimeMetric::RuntimeMetric;
 
+    std::size_t item_count()
+    {
+        LockGuard const guard(items_lock_);
+        return start_times_.size();
+    }
     /// Sets the gauge to the age of the oldest item, or to 0 if there is none.
     void update(Timestamp now)
     {

@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 
+#include "activation/grain_host.hpp"
 #include "membership/failure_detector.hpp"
 #include "peer/cluster_bugs.hpp"
 
@@ -852,8 +853,9 @@ void Membership::tick()
 {
     detector_->tick();
     poll();
-    is_cut_off_from_store_ = table_.time_since_contact() > Heartbeats::overdue_after &&
-                             detector_->does_peer_reach_store();
+    bool const is_overdue = table_.time_since_contact() > Heartbeats::overdue_after;
+    host_of(context_.peers.runtime()).outage().is_silent = is_overdue && table_.has_read();
+    is_cut_off_from_store_ = is_overdue && detector_->does_peer_reach_store();
     if (ClusterMetrics& metrics = context_.metrics(); metrics.lease_grants_missing.is_enabled()) {
         Duration const age = table_.has_read() ? table_.time_since_contact() : Duration();
         metrics.store_contact_age.set(static_cast<double>(age.millis()) / 1e3);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "activation/grain_host.hpp"
 #include "commit/grain_metrics.hpp"
 #include "values/assertion.hpp"
 
@@ -223,6 +224,7 @@ TableClient::Outcome::Kind TableClient::on_result(TableResult result, NodeId sel
 void TableClient::on_failure(std::string const& failure)
 {
     has_failed_ = true;
+    host_of(context_.peers.runtime()).outage().note_failure();
     context_.peers.runtime().get<GrainMetrics>().store_errors.increment("members");
     context_.log_once(LogLevel::error, "no heartbeat: " + failure);
 }

@@ -26,7 +26,8 @@ bool can_host_type(Member const& member, GrainType const& type)
 
 // A starting member gets a grain from another node only on request, or if neither that node nor a
 // member that has started knows the type. It hosts what its own `main` calls while no member
-// serves. A draining node gives it the types that it calls, because they would soon run there.
+// serves. A draining node gives it the types that it calls, because they would soon run there. So
+// does a node that is too old for a grain, whose calls would otherwise fail.
 bool HostChooser::has_started_enough(Member const& member, MembershipView const& membership,
                                      GrainType const& type, PlacementReason reason) const
 {
@@ -43,9 +44,9 @@ bool HostChooser::has_started_enough(Member const& member, MembershipView const&
     }
     if (reason != PlacementReason::activation) {
         LockGuard const guard(lock_);
-        if (reason != PlacementReason::drain ||
-            !starting_callers_.contains({member.id, type.name})) {
-            return false;
+        bool const is_caller = starting_callers_.contains({member.id, type.name});
+        if (reason != PlacementReason::drain || !is_caller) {
+            return is_caller && reason == PlacementReason::revision;
         }
     }
     // This node does not count, because the view lists its drain only a moment after it has begun.

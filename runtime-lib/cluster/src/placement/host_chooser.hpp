@@ -67,6 +67,7 @@ enum class PlacementReason : std::uint8_t {
     rebalance,
     requested, // by `cluster.migrate` or by an operator
     revision,  // the host's program is too old for the grain's state; see StateVersion
+    memory,    // the host has no memory to activate it
     trial,     // its host could not activate it; see ActivationTrials
     probe      // the target tests whether it can activate grains again
 };

@@ -90,6 +90,9 @@ PolledTask<Location> Lookup::run(NodeId hint)
             if (row.row.owner == context_.self) {
                 // An earlier host may have ended an activation that no watcher has heard of.
                 ExitReason const unknown_end{ExitReason::migrated{}};
+                // Releasing a row that was never written would delete it, and its fence with it.
+                context_.retain_until =
+                    std::max(context_.retain_until, context_.placement.fences_until.load());
                 co_return std::make_unique<Hosting>(context_, std::move(row), unknown_end);
             }
             hint = row.row.owner;

@@ -35,6 +35,8 @@ std::string_view metric_label(Migration const& migration)
         return "drain";
     case PlacementReason::rebalance:
         return "rebalance";
+    case PlacementReason::memory:
+        return "memory";
     case PlacementReason::revision:
         return "revision";
     default:

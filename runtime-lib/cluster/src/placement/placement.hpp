@@ -152,6 +152,8 @@ public:
     /// The grains that have just run provisionally, and the types whose transactions create grains.
     RecentHashes claims_first;
     std::atomic<bool> defers_claims{false}; ///< The store has not ignored a deferred claim.
+    /// Until this time of the runtime, a write of a lost node may still claim any row.
+    std::atomic<Duration> fences_until{};
     /// Counts the migrations of which this node is the source or the target.
     WorkCounter migrations;
     /// Counts the routes whose messages wait for a host on another node, while this node drains.

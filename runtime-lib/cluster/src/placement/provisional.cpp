@@ -115,12 +115,14 @@ bool Provisional::try_begin(LoadResult& found, FormerOwners const& former)
         recent.add(hash_of_name(type, {}), context_.now());
         return false;
     }
-    // A caller may be reading to learn whether its write was lost with a node. Only a claim keeps
-    // that write from succeeding afterwards.
+    // A caller may be asking to learn whether its write was lost with a node. Only a claim keeps
+    // that write from succeeding afterwards, and the row need not name that node yet.
     auto const membership = context_.placement.membership();
     Member const* const owner = membership->find(row.owner);
-    if (only_reads_ && owner != nullptr && owner->status == Member::dead &&
-        !context_.runtime().should_inject(bugs::reads_without_fencing)) {
+    claim.must_write = ((owner != nullptr && owner->status == Member::dead) ||
+                        context_.now() < context_.placement.fences_until.load()) &&
+                       !context_.runtime().should_inject(bugs::reads_without_fencing);
+    if (claim.must_write && only_reads_) {
         return false;
     }
     bool const is_own_version =

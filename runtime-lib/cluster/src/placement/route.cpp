@@ -213,6 +213,10 @@ std::optional<GrainRoute::Place> Route::advance(std::unique_ptr<Hosting>& hostin
         hosting->request_migration(PlacementReason::drain);
     } else if (has_work && hosting->has_newer_row()) {
         hosting->request_migration(PlacementReason::revision);
+    } else if (has_work && !context_.state &&
+               context_.placement.host.memory_guard.admission() ==
+                   MemoryGuard::Admission::refusing) {
+        hosting->request_migration(PlacementReason::memory);
     }
     if (must_leave) {
         if (!hosting->try_begin_migration()) {

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "activation/health.hpp"
 #include "peer/cluster_bugs.hpp"
 #include "peer/cluster_metrics.hpp"
 #include "peer/peer.hpp"
@@ -134,7 +135,7 @@ void ClusterMember::start(std::vector<MemberExtension*> extensions)
     peers_.on_disconnected = [this](NodeId node) {
         auto const view = placement_.membership();
         if (view->is_active(node) && !view->find(node)->is_draining) {
-            note_process_loss(runtime_);
+            note_lost_node();
         }
     };
     extensions_ = std::move(extensions);
@@ -317,6 +318,13 @@ std::string ClusterMember::readiness_problem()
     if (membership_->is_cut_off_from_store()) {
         return "cannot reach the store, but other nodes can";
     }
+    auto const has_room = [this, reach = placement_.chooser.reach()](Member const& member) {
+        return member.is_serving() && member.id != member_id() && !reach->is_unfit(member.id);
+    };
+    if (placement_.host.memory_guard.is_full() &&
+        std::ranges::any_of(placement_.membership()->members, has_room)) {
+        return "is out of memory, but other nodes are not";
+    }
     std::string const problem = reach_.readiness_problem();
     return problem.empty() ? runtime_.get<ActivationTrials>().readiness_problem(placement_)
                            : problem;
@@ -344,7 +352,7 @@ void ClusterMember::on_view_changed(ViewChange const& change)
 {
     log_view(change);
     if (std::ranges::count(change.changed_members(), Member::dead, &Member::status) != 0) {
-        note_process_loss(runtime_);
+        note_lost_node();
     }
     update_peers(change);
     placement_.set_membership(change.after);
@@ -354,6 +362,13 @@ void ClusterMember::on_view_changed(ViewChange const& change)
     if (change.after.is_active(change.self) && change.after.find(change.self)->is_draining) {
         request_end();
     }
+}
+
+// The store refuses a claiming write after ten seconds, and the rest is for wrong clocks.
+void ClusterMember::note_lost_node()
+{
+    note_process_loss(runtime_);
+    placement_.fences_until = milliseconds(runtime_.elapsed_milliseconds()) + minutes(1);
 }
 
 // Reports the changes of the membership in the log and the metrics.
@@ -438,7 +453,12 @@ NodeReport ClusterMember::report()
     if (!problem.empty()) {
         report.warnings.push(String(problem + ". Its log gives the cause"));
     }
-    report.reach = reach_.report(!problem.empty());
+    for (HealthProblem const& one : health_problems(placement_.host)) {
+        if (!one.reason.empty()) {
+            report.warnings.push(String(one.text));
+        }
+    }
+    report.reach = reach_.report(!problem.empty() || placement_.host.memory_guard.is_full());
     report.disconnected = peers_.disconnected();
     for (auto const& [type, count] : placement_.hosted.counts()) {
         report.grains.push({String(type), count});

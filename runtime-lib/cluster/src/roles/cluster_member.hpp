@@ -86,6 +86,7 @@ private:
     void notify_service_manager_if_ready();
     void hand_over_if_starting();
     NodeReport report();
+    void note_lost_node();
 
     Options const& options_;
     Runtime& runtime_;

@@ -156,6 +156,9 @@ struct LoadResult {
     StoreRow row;                                  ///< The row, if the status is `done`.
     std::int64_t owner_process = 0; ///< The owner's process id, if the status is `elsewhere`.
     StoreFailure failure = {};      ///< Why the request failed.
+    /// A `load` had no space to take the row, which has no living owner. It returns the row as if
+    /// it had, and the first write takes it. Until then, another process may do so.
+    bool is_unclaimed = false;
 };
 
 /// Holds the bytes of a write. Copies of a large write can share them, also between threads.

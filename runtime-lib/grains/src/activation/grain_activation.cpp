@@ -689,6 +689,13 @@ void GrainActivation::note_overdue_row()
     }
 }
 
+void GrainActivation::advance_alarm()
+{
+    if (!incarnation_ && alarm_ && !alarm_->is_backing_off()) {
+        alarm_->set(Duration());
+    }
+}
+
 void GrainActivation::refuse_messages(AskError const& error)
 {
     if (which(error) == AskError::Case::NoCapableNode ||

@@ -130,6 +130,8 @@ public:
     void notify_when_inactive(Address listener, std::shared_ptr<Call> work);
     /// Reports that the scan has found the grain's row overdue.
     void note_overdue_row();
+    /// Activates the grain now, if it is inactive and has work that is due later.
+    void advance_alarm();
     /// Empties the mailbox. Asks fail with `error`, and sends become logged dead letters.
     void refuse_messages(AskError const& error);
 

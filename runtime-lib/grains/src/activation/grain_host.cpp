@@ -432,7 +432,9 @@ Store& GrainHost::store()
         if (stores_ == nullptr && opened->is_shared()) {
             require_fitting_store(runtime_.log(), *opened, store_address_, program_, now);
         }
-        max_state_bytes = features.max_state_bytes;
+        // Loading or rewriting a state takes up to five times its size.
+        max_state_bytes = std::min(features.max_state_bytes,
+                                   static_cast<std::size_t>(runtime_.memory_limit_bytes) / 8);
         lock_term = routes == nullptr ? features.lock_term : nullptr;
         store_gates_.set_shard_count(opened->shard_count());
         store_ = std::move(opened);

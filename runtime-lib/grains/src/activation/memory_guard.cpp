@@ -43,14 +43,13 @@ constexpr Duration max_wait_for_memory = seconds(1);
 constexpr Duration max_deactivation_stall = milliseconds(20);
 constexpr std::int64_t reserve_percent = 90;
 
-// Returns whether a deactivation would lose variables of any grain of this type.
+} // namespace
+
 bool has_unstored_variables(GrainType const& type)
 {
     return type.has_transient_state || type.has_session ||
            (type.is_durable && type.persist == Persist::never);
 }
-
-} // namespace
 
 Duration MemoryGuard::poll(std::int64_t used_bytes)
 {
@@ -63,6 +62,8 @@ Duration MemoryGuard::poll(std::int64_t used_bytes)
     is_short_.store(now < short_until_, std::memory_order_relaxed);
     host_.runtime().is_memory_exhausted.store(used_bytes >= percent_of_limit(exhausted_percent));
     update_admission(used_bytes, now);
+    full_until_ = admission() == Admission::refusing ? now + min_shortage_time : full_until_;
+    is_full_.store(now < full_until_, std::memory_order_relaxed);
     if (!round_ && is_near_limit && now >= next_round_at_) {
         begin_round(used_bytes, now);
     }
@@ -71,9 +72,32 @@ Duration MemoryGuard::poll(std::int64_t used_bytes)
         continue_round(now);
         return min_poll_interval;
     }
+    if (!is_short() && resume_batch()) {
+        return max_batch_time;
+    }
     std::int64_t const distance = percent_of_limit(full_percent) - used_bytes;
     return std::clamp(milliseconds(distance / max_growth_per_millisecond), min_poll_interval * 5,
                       max_poll_interval);
+}
+
+void MemoryGuard::resume_when_free(std::uint32_t generation)
+{
+    LockGuard const guard(lock_);
+    to_resume_.insert(generation);
+}
+
+// Returns false if no grain is left. The next poll sees how much memory the batch has taken.
+bool MemoryGuard::resume_batch()
+{
+    std::vector<std::uint32_t> batch;
+    for (LockGuard const guard(lock_); !to_resume_.empty() && std::ssize(batch) < max_batch_size;) {
+        batch.push_back(to_resume_.extract(to_resume_.begin()).value());
+    }
+    for (std::uint32_t const generation : host_.is_stopping() ? decltype(batch)() : batch) {
+        post_call(host_.find(generation, /*for_message=*/false),
+                  make_call([](Cell& cell) { activation_of(cell).advance_alarm(); }));
+    }
+    return !batch.empty();
 }
 
 void MemoryGuard::count_deactivation() noexcept

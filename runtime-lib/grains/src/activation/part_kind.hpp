@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 
+#include "activation/health.hpp"
 #include "commit/grain_part.hpp"
 #include "commit/grain_state.hpp"
 
@@ -84,6 +85,8 @@ public:
     virtual std::size_t queued_work(Runtime&) const { return 0; }
     /// Returns true if so much work of the type waits that its due rows should stay in the store.
     virtual bool has_backlog(Runtime&, GrainType const&) const { return false; }
+    /// Adds what the kind's own work makes unavailable.
+    virtual void add_problems(Runtime&, std::vector<HealthProblem>&) const {}
 
     // -- The life of a node, on the thread that starts or stops it
 

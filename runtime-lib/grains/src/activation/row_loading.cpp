@@ -68,6 +68,7 @@ PolledTask<LoadedRow> load_row(GrainContext const& grain, std::size_t max_bytes)
         result = co_await reply;
         if (!is_transient(result)) {
             grain.note_store_success(StoreAccess::read);
+            loaded.lock_term = result.is_unclaimed ? unclaimed_term : loaded.lock_term;
             co_return loaded;
         }
         grain.runtime().get<GrainMetrics>().store_errors.increment("load");

@@ -11,6 +11,10 @@
 
 namespace janus::detail {
 
+/// Stands for the lock term of a row that this process does not own; see
+/// `LoadResult::is_unclaimed`.
+inline constexpr std::uint32_t unclaimed_term = UINT32_MAX - 1;
+
 /// The result of a load, and how far the activation has come with it.
 struct LoadedRow {
     LoadResult result;

@@ -270,8 +270,10 @@ bool abandon_unstored_work(GrainHost& host)
         GrainActivation& grain = activation_of(*cell);
         CommitQueue* const commits = grain.commits();
         bool const is_retrying = commits != nullptr && commits->is_retrying();
+        // The node has left by now, so a grain in a long handler has no lease either.
         bool const is_unstored =
-            is_retrying || (grain.is_active() && grain.incarnation().is_waiting_for_lease());
+            is_retrying || (grain.is_active() && grain.incarnation().is_waiting_for_lease() &&
+                            !grain.incarnation().committer().is_atomic());
         std::size_t const waiting = is_unstored || has_retries ? count_messages(*cell) : 0;
         if (example.empty() && (is_unstored || waiting != 0)) {
             example = grain.text();
@@ -285,9 +287,12 @@ bool abandon_unstored_work(GrainHost& host)
     if (!example.empty()) {
         host.runtime().log().write(
             LogLevel::error,
-            fmt::format("the program ends while the store is away. Grains that could not store "
+            fmt::format("the program ends while {}. Grains that could not store "
                         "their state: {}; messages that were not handled: {}. {} is affected, for "
                         "example. Increase --drain to wait longer",
+                        has_retries || host.outage().is_silent
+                            ? "the store is away"
+                            : "grains wait for a lease or for other grains",
                         grains, messages, example));
     }
     return !example.empty();

@@ -245,6 +245,9 @@ TurnScheduler::Step TurnScheduler::step_while_provisional()
     if (!grain_.is_provisional()) {
         return grain_.owns_row() ? Step::yield : Step::wait;
     }
+    if (state_.turns_begun != 0 && grain_.deferred_claim->must_write) {
+        grain_.deferred_claim->give_up();
+    }
     if (state_.turns_begun != 0 || grain_.phase() != Phase::running || !grain_.is_in_use()) {
         return Step::discard;
     }
@@ -273,6 +276,9 @@ bool TurnScheduler::try_confirm_row()
             return false;
         }
         confirming_.reset();
+        if (state_.row.lock_term == unclaimed_term) {
+            break; // the next turn reads the row again
+        }
     }
     return true;
 }

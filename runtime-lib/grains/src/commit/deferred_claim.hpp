@@ -43,6 +43,7 @@ struct DeferredClaim {
     /// Another node waits for this one to host the grain. A transaction must not go on waiting
     /// then, because it cannot see that node's request, for which its own may be waiting.
     bool is_contended = false;
+    bool must_write = false; ///< A turn that writes nothing may not reply without a claim.
 };
 
 /// Changes the owner of the row that `write` would claim, unless that has happened, and yields the

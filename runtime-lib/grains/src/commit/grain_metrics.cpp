@@ -23,8 +23,9 @@ GrainMetrics::GrainMetrics(MetricFamily::Registry& registry)
                   {grain_type_label(), MetricLabel{"outcome", {"ok", "failed"}}}),
       reminder_delay(registry, "janus_reminder_delay_seconds",
                      "Time from when a reminder is due until it fires."),
-      posts(registry, "janus_post_events_total", "What has happened to durable messages.",
-            {MetricLabel{"event", {"handled", "returned", "crashed", "delayed", "dead"}}}),
+      posts(
+          registry, "janus_post_events_total", "What has happened to durable messages.",
+          {MetricLabel{"event", {"handled", "returned", "crashed", "delayed", "dead", "dropped"}}}),
       oldest_post(registry, "janus_oldest_post_age_seconds",
                   "Age of the oldest post whose delivery from this node has to be retried."),
       sessions_lost(registry, "janus_sessions_lost_total",

@@ -132,10 +132,12 @@ bool StoredState::may_append(std::size_t bytes, StateSize size) const
 void StoredState::require_room(std::size_t bytes, std::size_t limit) const
 {
     if (bytes > std::max(limit, size_)) {
-        throw EscapedError(Error(
-            "StorageFailed",
-            String(fmt::format("the store cannot hold a state of more than {} MiB; split the grain",
-                               limit >> 20))));
+        throw EscapedError(
+            Error("StorageFailed",
+                  String(fmt::format(
+                      "the state would exceed {} MiB, which is the limit of the store or an "
+                      "eighth of --memory-limit-mb; split the grain",
+                      limit >> 20))));
     }
 }
 

@@ -15,6 +15,9 @@ namespace janus::detail {
 inline constexpr std::string_view schema_type = "@schema";
 /// The type name of the rows that list the grain types of each program that has used the store.
 inline constexpr std::string_view program_row_type = "@program";
+/// The type name of the rows that a restore writes for each grain type with exposed fields, whose
+/// name is the key. The backfill erases such a row once it has filled that type.
+inline constexpr std::string_view unfilled_row_type = "@unfilled";
 /// The type name of the rows that say where the copies of a session are.
 inline constexpr std::string_view session_row_type = "@session";
 /// The type name of the rows with which `janusc state` asks a program without a cluster for the row
@@ -51,6 +54,7 @@ struct CopyLocation {
     NodeId backup = 0; ///< 0 if the primary has the only copy
     /// When the purge found the row's owner dead, in milliseconds since 1970, or 0.
     std::int64_t orphaned_at = 0;
+    std::uint64_t lossy_timeline = 0; ///< The primary's `GrainHost::lossy_timeline`.
     NewerFields newer = {};
 
     /// Returns an empty location if the row has no valid content.
@@ -66,6 +70,7 @@ struct CopyLocation {
         archive& boost::serialization::make_nvp("primary", primary);
         archive& boost::serialization::make_nvp("backup", backup);
         archive& boost::serialization::make_nvp("orphaned_at", orphaned_at);
+        archive& boost::serialization::make_nvp("lossy_timeline", lossy_timeline);
         newer.serialize_with(archive);
     }
 };

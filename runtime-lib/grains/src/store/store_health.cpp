@@ -145,6 +145,16 @@ bool StoreOutage::is_any_shard_away(StoreAccess access)
     });
 }
 
+bool StoreOutage::has_failed_within(Duration time) const noexcept
+{
+    return failed_at_ms_.load() > runtime_.elapsed_milliseconds() - time.millis();
+}
+
+void StoreOutage::note_failure() noexcept
+{
+    failed_at_ms_.store(runtime_.elapsed_milliseconds());
+}
+
 void StoreOutage::add_retry(Kind kind)
 {
     LockGuard const guard(lock_);
@@ -170,6 +180,7 @@ void StoreOutage::remove_retry(Kind kind) noexcept
 void StoreOutage::note_failure(Kind kind, std::string const& grain, StoreFailure const& failure)
 {
     Duration const now = milliseconds(runtime_.elapsed_milliseconds());
+    note_failure();
     LockGuard const guard(lock_);
     Requests& failing = requests_.at(kind);
     failing.first_failure = failing.first_failure.value_or(now);

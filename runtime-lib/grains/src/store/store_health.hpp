@@ -154,6 +154,10 @@ public:
     bool is_away(StoreAccess access, std::size_t shard);
     /// Returns true if `is_away` holds for some shard.
     bool is_any_shard_away(StoreAccess access);
+    /// Returns whether a request or a heartbeat has failed in this time.
+    bool has_failed_within(Duration time) const noexcept;
+    /// Reports a failed request that no StoreRetry repeats, such as a heartbeat.
+    void note_failure() noexcept;
     /// Reports a successful request. Outside an outage this costs one atomic load.
     void note_success(StoreAccess access, std::size_t shard) noexcept
     {
@@ -164,6 +168,9 @@ public:
     /// Logs a failure that will not be retried, once for each grain. `grain` is a name for the log,
     /// such as `Account("ann")`.
     void report_permanent(std::string const& grain, StoreFailure const& failure);
+
+    /// Is true while a member's heartbeats are overdue, which an idle node notices too.
+    std::atomic<bool> is_silent{false};
 
 private:
     friend class StoreRetry;
@@ -184,6 +191,7 @@ private:
 
     Runtime& runtime_;
     std::atomic<std::size_t> retries_{0};
+    std::atomic<std::int64_t> failed_at_ms_{INT64_MIN};
     std::atomic<bool> is_failing_{false}; // true from a failure until the end has been logged
     Lock lock_;
     std::map<Kind, Requests> requests_;

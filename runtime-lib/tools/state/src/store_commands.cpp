@@ -17,12 +17,12 @@
 #include <fmt/ranges.h>
 
 #include "activation/grain_types.hpp"
+#include "admin/state_json.hpp"
 #include "codec/change_log.hpp"
 #include "commands.hpp"
 #include "damaged_rows.hpp"
 #include "delivery/stored_posts.hpp"
 #include "open_store.hpp"
-#include "schema/state_json.hpp"
 #include "schema_diff.hpp"
 #include "store/hashes.hpp"
 #include "store/purging.hpp"
@@ -304,6 +304,9 @@ int dump(Command const& command)
     std::size_t count = 0;
     std::size_t const damaged = for_each_row(
         command, std::cerr, UnusableRows::rescue, [&](StoreKey const& key, StoreRow row) {
+            if (key.type == detail::unfilled_row_type) {
+                return;
+            }
             ++count;
             row.bytes += detail::layout_trailer(row.layout);
             std::cout << json::value{{"type", key.type},
@@ -491,6 +494,27 @@ void set_own_mark(detail::RestoreMarking& marking, detail::RestoreMark found,
     }
 }
 
+// A dump has no columns, so nodes must not be ready until the backfill has computed them.
+void mark_as_unfilled(OpenStore& store)
+{
+    std::set<std::string> types;
+    for (Schema const& schema : store.schemas()) {
+        if (schema.facts.as_object().contains("view")) {
+            types.insert(schema.name());
+        }
+    }
+    for (std::string const& type : types) {
+        std::array const key{StoreKey{std::string(detail::unfilled_row_type), type}};
+        StoreRow row = store.read(key[0]);
+        if (row.etag == 0) { // else a program may be serving, and must stay ready
+            row = store.own(key, OpenStore::Purpose::replace)[0];
+            row.has_state = true;
+            row.stored_at = RowTime(store.clock().wall_time());
+            store.write(key, {&row, 1});
+        }
+    }
+}
+
 // Counts the grains that keep another state than the dump has.
 std::size_t count_differing(OpenStore& store, DumpPage const& page)
 {
@@ -534,7 +558,9 @@ int restore(Command const& command)
         differing += written < of_grains.keys.size() ? count_differing(store, of_grains) : 0;
         show_progress(std::exchange(done, done + page.keys.size()), page.keys.size(), file.size());
     });
+    store.load_schemas();
     if (needs_mark) {
+        mark_as_unfilled(store);
         marking.replace_restore_mark(own, detail::no_restore);
     }
     if (file.is_rescued()) {
@@ -548,7 +574,6 @@ int restore(Command const& command)
                                  differing);
     }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
-    store.load_schemas();
     if (std::ranges::any_of(store.schemas(), &Schema::is_workflow)) {
         std::cerr << "janusc: warning: this dump lacks what workflows have done since, and one "
                      "that starts again repeats its effects with new step ids; compare it with the "

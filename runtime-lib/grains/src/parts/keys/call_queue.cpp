@@ -69,11 +69,19 @@ public:
                std::next(calls_.begin())->request->is_abandoned()) {
             calls_.erase(std::next(calls_.begin()));
         }
-        if (calls_.size() + parked_.size() >= max_waiting_calls) {
+        CallTerms terms = call->terms();
+        if (calls_.size() + parked_.size() >= max_waiting_calls && !terms.is_send) {
             call->fail(AskError{AskError::MailboxFull{}});
-        } else if (CallTerms terms = call->terms(); terms.request != nullptr) {
+        } else if (terms.request != nullptr) {
             calls_.push_back({std::move(terms), std::move(call)});
         }
+    }
+
+    // A send cannot be refused, so it stays in the mailbox. The pauses of the calls wake the cell.
+    bool hold_messages() override
+    {
+        Cell& cell = grain_.cell();
+        return parked_.size() >= max_waiting_calls && cell.queue != nullptr && !is_ask(*cell.queue);
     }
 
     // Replies to calls until it finds one that the grain must handle. A call that was ready before
@@ -303,8 +311,9 @@ private:
         if (call.request->is_abandoned()) {
             return AskError{AskError::Timeout{}};
         }
-        if (grain_.parts.any(
-                [&](GrainPart& part) { return part.refuses(message, *call.request); })) {
+        if (!call.is_send && grain_.parts.any([&](GrainPart& part) {
+                return part.refuses(message, *call.request);
+            })) {
             return AskError{AskError::MailboxFull{}};
         }
         return none;

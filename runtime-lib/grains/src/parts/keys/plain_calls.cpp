@@ -166,7 +166,8 @@ void take_plain_call(GrainActivation& grain)
     bool const is_atomic = type.is_atomic != nullptr && type.is_atomic(type, *cell.queue);
     if (!(is_atomic || grain.is_provisional()) ||
         !grain.incarnation().scheduler().may_take(*cell.queue) ||
-        cell.cold_state->full_target.cell != nullptr || grain.parts.need(PartNeed::to_reply)) {
+        cell.cold_state->full_target.cell != nullptr || grain.parts.need(PartNeed::to_reply) ||
+        (is_atomic && !is_ask(*cell.queue) && grain.parts.any(&GrainPart::hold_messages))) {
         return;
     }
     Envelope* const message = std::exchange(cell.queue, cell.queue->next);

@@ -64,6 +64,7 @@ struct FindIncomplete {
     std::optional<std::string> after;
     std::size_t limit = 0;
     bool lists_failed = false; ///< Lists the rows whose mark has `failed_mark_value` instead.
+    bool counts = false;       ///< Lets an SQL engine return the number of all such rows instead.
 };
 
 /// Lists, as the keys of its rows, the names of the grain types for which `FindIncomplete` would

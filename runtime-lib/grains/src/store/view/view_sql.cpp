@@ -259,6 +259,11 @@ ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
                     search.lists_failed ? fmt::format("{} = '{}'", mark(), failed_mark_value)
                                         : are_null({mark()}),
                     search.after ? ">" : ">=", dialect_.phrases.key_parameter);
+    if (search.counts) {
+        return {fmt::format("SELECT count(*), {} IS NULL FROM {} WHERE {}",
+                            dialect_.phrases.values_parameter, table(), condition),
+                "{}", search.after.value_or("")};
+    }
     std::string const order = dialect_.phrases.orders_by_constant ? mark() + ", key" : "key";
     return {select_where("NULL, NULL", condition, order),
             fmt::format(R"({{"limit":{}}})", search.limit), search.after.value_or("")};

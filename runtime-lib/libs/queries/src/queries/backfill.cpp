@@ -17,7 +17,9 @@
 #include "message/runtime.hpp"
 #include "message/timer.hpp"
 #include "quarantine/quarantine.hpp"
+#include "queries/fill_progress.hpp"
 #include "store/hashes.hpp"
+#include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
 #include "store/view/columns.hpp"
 #include "store/view/view_sql.hpp"
@@ -238,6 +240,47 @@ Duration boot_time_of(GrainHost& host)
     return nanoseconds(host.runtime().clock().boot_nanoseconds());
 }
 
+using Restore = FillProgress::Restore;
+
+FillProgress::OfType update_progress(GrainHost& host, GrainType const& type, auto change)
+{
+    return host.runtime().get<FillProgress>().update(type.name, change);
+}
+
+Restore restore_of(GrainHost& host, GrainType const& type)
+{
+    return update_progress(host, type, [](auto const&) {}).restore;
+}
+
+// Learns whether the type's rows still wait for their first fill after a restore. With `erases`,
+// it first records that they do not. A row that cannot be read must not keep the node unready.
+Task<> check_restore(GrainHost& host, GrainType const& type, bool erases)
+{
+    StoreKey const key{std::string(unfilled_row_type), std::string(type.name)};
+    auto reading = call_store<LoadResult>([&](auto done) { host.store().read(key, done); });
+    LoadResult found = co_await reading;
+    if (erases && found.row.has_state) {
+        auto claiming = call_store<LoadResult>(
+            [&](auto done) { host.store().claim({key, found.row.owner, found.row.epoch}, done); });
+        LoadResult const claimed = co_await claiming;
+        auto erasing = call_store<CommitResult>([&](auto done) {
+            host.store().commit({.key = key,
+                                 .expect_etag = claimed.row.etag,
+                                 .epoch = claimed.row.epoch,
+                                 .stored_at = RowTime(host.runtime().clock().wall_time()),
+                                 .erase = true},
+                                done);
+        });
+        CommitResult const erased = co_await erasing;
+        found.row.has_state = erased.status != StoreStatus::done;
+    }
+    if (!is_transient(found)) {
+        update_progress(host, type, [&](auto& one) {
+            one.restore = found.row.has_state ? Restore::pending : Restore::none;
+        });
+    }
+}
+
 // Brings one grain type up to date whenever `has_pass` is set. It stays between the passes, because
 // each start of a background scan adds a cell to the node.
 class Backfill final : public Body {
@@ -263,6 +306,11 @@ public:
                 FindIncomplete search;
                 Task<bool> filling = fill_all(store, search);
                 bool const has_finished = co_await filling;
+                update_progress(host_, type_, [](auto& one) { one.filled = one.total = 0; });
+                if (has_finished) { // also on a node that was running during the restore
+                    Task<> checking = check_restore(host_, type_, /*erases=*/true);
+                    co_await checking;
+                }
                 Task<> retrying = retry_failed(store);
                 co_await retrying;
                 // See `SqlDialect::unfilled_columns`.
@@ -364,7 +412,7 @@ private:
 
     // Fills the rows that `search` finds, advances `search`, and yields whether it has reached the
     // end. After each page it pauses for as long as the page has taken, so that it leaves the store
-    // at least half of the time.
+    // at least half of the time. After a restore, no node is ready to use that.
     Task<bool> fill_all(Store& store, FindIncomplete& search)
     {
         search.limit = scan_page_rows(store.shard_count());
@@ -388,10 +436,27 @@ private:
                 co_return is_filled;
             }
             search.after = found.rows.back().key;
-            auto pausing = sleep(now() - start);
+            if (!search.lists_failed) {
+                Task<> counting = count_page(store, search);
+                co_await counting;
+            }
+            bool const hurries = restore_of(host_, type_) == Restore::pending;
+            auto pausing = sleep(hurries ? Duration() : now() - start);
             co_await pausing;
         }
         co_return false;
+    }
+
+    // The remaining rows are counted once, after the first page.
+    Task<> count_page(Store& store, FindIncomplete rest)
+    {
+        auto const rows = static_cast<std::int64_t>(rest.limit);
+        if (update_progress(host_, type_, [&](auto& one) { one.filled += rows; }).total == 0) {
+            rest.counts = true;
+            auto counting = call_view(store, {view_, rest});
+            ViewResult const counted = co_await counting;
+            update_progress(host_, type_, [&](auto& one) { one.total = rows + counted.count; });
+        }
     }
 
     // Yields false if the store has failed, or the quarantine has held a row up. A row that is
@@ -475,6 +540,12 @@ public:
     {
         while (!host_.is_stopping()) {
             if (Store* const store = try_to_open_store()) {
+                for (std::shared_ptr<BackfillState> const& state : states_) {
+                    if (restore_of(host_, state->type) != Restore::none) {
+                        Task<> checking = check_restore(host_, state->type, /*erases=*/false);
+                        co_await checking;
+                    }
+                }
                 if (host_.routes == nullptr && !store->is_shared()) {
                     co_return; // Every row in such a store was written by this process.
                 }
@@ -533,7 +604,7 @@ private:
                 state->is_watched = false; // it would make the search for all types fail
                 start_pass(state);
             } else if (boot_time_of(host_) >= state->schema_check.due || state->failed_search ||
-                       must_build) {
+                       must_build || restore_of(host_, state->type) == Restore::pending) {
                 start_pass(state);
             } else {
                 state->is_watched = true;
@@ -580,6 +651,7 @@ void start_backfills(GrainHost& host)
     for (GrainType const* const type : host.types()) {
         if (type->exposed != nullptr) {
             states.push_back(std::make_shared<BackfillState>(*type));
+            update_progress(host, *type, [](auto& one) { one.restore = Restore::unknown; });
         }
     }
     if (!states.empty()) {

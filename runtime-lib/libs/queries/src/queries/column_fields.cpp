@@ -13,6 +13,8 @@
 #include "message/runtime.hpp"
 #include "node/component.hpp"
 #include "queries/backfill.hpp"
+#include "queries/fill_progress.hpp"
+#include "queries/query_admission.hpp"
 #include "store/view/columns.hpp"
 #include "wire/wire_values.hpp"
 
@@ -178,7 +180,16 @@ public:
         return grain.parts.ensure<ColumnsPart>(grain);
     }
     bool belongs_to(GrainType const& type) const override { return type.exposed != nullptr; }
-    void attach(Runtime& runtime) const override { runtime.slots.emplace<ColumnEncoders>(); }
+    void attach(Runtime& runtime) const override
+    {
+        runtime.slots.emplace<ColumnEncoders>();
+        runtime.slots.emplace<QueryAdmission>();
+        runtime.slots.emplace<FillProgress>();
+    }
+    void add_problems(Runtime& runtime, std::vector<HealthProblem>& found) const override
+    {
+        runtime.get<FillProgress>().add_problems(found);
+    }
     void start_background_work(GrainHost& host) const override { start_backfills(host); }
     void start_simulated_work(GrainHost& host) const override { start_backfills(host); }
 };

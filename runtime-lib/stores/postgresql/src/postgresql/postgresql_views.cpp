@@ -456,7 +456,11 @@ private:
         std::size_t const position = begin_reading(time_left_());
         queue(ViewSql(view, dialect()).find_incomplete(search));
         ViewResult result{StoreStatus::done};
-        add_rows(result, read()[position], search.limit);
+        if (search.counts) {
+            result.count = static_cast<std::int64_t>(read()[position].number(0));
+        } else {
+            add_rows(result, read()[position], search.limit);
+        }
         return result;
     }
 

@@ -218,16 +218,23 @@ void prepare_listings(Preparer const& prepare)
                                whole_key_sql()));
 }
 
+// A write that claims its row expires, so that nodes need fence it only for a while after the loss
+// of its sender; see docs/internals/late-claims.md.
+std::string is_recent_sql(std::string_view stored_at)
+{
+    return fmt::format("{} > date_part('epoch', clock_timestamp()) * 1000 - 10000", stored_at);
+}
+
 // Returns the condition of a write to the row `g`, apart from its key and its etag. `from` is null
 // unless the write claims the row.
 std::string ownership_sql(std::string_view owner, std::string_view epoch, std::string_view from,
-                          std::string_view former_write)
+                          std::string_view former_write, std::string_view stored_at)
 {
     return fmt::format(R"(
         /*-CASE WHEN {2} IS NOT NULL THEN g.owner = {2} AND g.epoch + 1 = {1}
-            AND coalesce(g.write_id, 0) = {3} AND pg_try_advisory_xact_lock_shared({2})
+            AND coalesce(g.write_id, 0) = {3} AND {4} AND pg_try_advisory_xact_lock_shared({2})
         ELSE*/ g.owner = {0} AND g.epoch = {1} /*-END*/ /*+AND coalesce({2}, {3}) IS NULL*/)",
-                       owner, epoch, from, former_write);
+                       owner, epoch, from, former_write, is_recent_sql(stored_at));
 }
 
 // The condition on owner, etag and epoch is what keeps a replaced owner from writing. It includes
@@ -240,7 +247,8 @@ void prepare_commits(Preparer const& prepare)
                " revision = $7, stored_at = $8, checksum = $9, next_reminder = $11,"
                " indexed_fields = $12::text::jsonb, plain_fields = $13::text::jsonb" +
                columns + " WHERE type = $1 AND key = $2 /*+AND bucket = ?*/ AND etag = $4 AND" +
-               ownership_sql("$3", "$5", "$14::int8", "$15::int8") + " RETURNING etag)" + rest;
+               ownership_sql("$3", "$5", "$14::int8", "$15::int8", "$8::int8") +
+               " RETURNING etag)" + rest;
     };
     std::string const drop_changes = R"(,
         dropped AS (DELETE FROM janus_changes WHERE type = $1 AND key = $2 /*+AND bucket = ?*/
@@ -277,9 +285,9 @@ void prepare_grouped_commits(Preparer const& prepare)
             RETURNING g.type, g.key, {3}))";
     auto const update = [&](char const* columns, char const* owners, char const* owner,
                             char const* result) {
-        return fmt::format(
-            pattern, columns, fmt::format(writes, owners), owner, result,
-            ownership_sql(owner, "w.epoch", "($14::int8[])[w.place]", "($15::int8[])[w.place]"));
+        return fmt::format(pattern, columns, fmt::format(writes, owners), owner, result,
+                           ownership_sql(owner, "w.epoch", "($14::int8[])[w.place]",
+                                         "($15::int8[])[w.place]", "w.stored_at"));
     };
     std::string const drop = R"(,
         dropped AS (DELETE FROM janus_changes c USING written w
@@ -300,9 +308,9 @@ void prepare_grouped_commits(Preparer const& prepare)
                                   bytes, next_reminder, indexed_fields, plain_fields)
         SELECT type, key, $3::int8, 1, write_id, revision, stored_at, checksum, bytes,
                next_reminder, indexed::jsonb, plain::jsonb
-        FROM {} WHERE ($14::int8[])[place] = 0 AND ($15::int8[])[place] = 0
+        FROM {} WHERE ($14::int8[])[place] = 0 AND ($15::int8[])[place] = 0 AND {}
         ON CONFLICT DO NOTHING RETURNING type, key)",
-                                      fmt::format(writes, "")));
+                                      fmt::format(writes, ""), is_recent_sql("stored_at")));
 
     // Plain SQL cannot raise an error, but the logarithm of zero does, with a code of its own.
     constexpr char const* require_all =

@@ -298,6 +298,28 @@ LoadResult GrainRows::load(StoreKey const& key, std::size_t max_bytes)
         std::move(row));
 }
 
+LoadResult GrainRows::load_unclaimed(StoreKey const& key, std::size_t max_bytes)
+{
+    StoreRow row = read(key, max_bytes);
+    auto const former = static_cast<std::int64_t>(std::exchange(row.owner, own_number()));
+    if (former != 0 && file_.is_alive(former)) {
+        return {StoreStatus::elsewhere, {}, file_.process_id(former)};
+    }
+    ++row.epoch;
+    has_loaded_unclaimed_ = true;
+    return {.status = StoreStatus::done, .row = std::move(row), .is_unclaimed = true};
+}
+
+// Only `load_unclaimed` returns an epoch that the row has yet to get.
+void GrainRows::claim_if_unclaimed(StoreWrite const& write, std::uint64_t owner)
+{
+    StoreRow row = read_without_pieces(write.key);
+    if (owner == own_number() && row.epoch + 1 == write.epoch && row.etag == write.expect_etag) {
+        take_over({.key = write.key, .to = owner, .only_if_owner_dead = true, .max_bytes = 0},
+                  std::move(row));
+    }
+}
+
 LoadResult GrainRows::claim(StoreClaim const& claim)
 {
     StoreRow row = read_without_pieces(claim.key);
@@ -410,6 +432,9 @@ bool GrainRows::try_fast_write(StoreWrite const& write, std::uint64_t owner, boo
 // row into a first piece. A snapshot drops all pieces, and becomes a piece itself if it is large.
 CommitResult GrainRows::write(StoreWrite const& write, std::uint64_t owner)
 {
+    if (has_loaded_unclaimed_) {
+        claim_if_unclaimed(write, owner);
+    }
     bool const first = write.expect_etag == 0;
     bool const is_piece = write.appends || (!write.erase && write.bytes.size() >= large_value);
     CommitResult const done{StoreStatus::done, write.expect_etag + 1};

@@ -91,6 +91,8 @@ public:
     ListResult due(std::int64_t from, std::int64_t until, std::uint64_t limit);
     /// Reads the row and makes this process the owner, unless another living process owns it.
     LoadResult load(StoreKey const& key, std::size_t max_bytes);
+    /// Works like `load`, but writes nothing; see `LoadResult::is_unclaimed`.
+    LoadResult load_unclaimed(StoreKey const& key, std::size_t max_bytes);
     /// Writes the row if it has this owner and the expected etag and epoch, and otherwise reports a
     /// conflict. It ignores the guests of the write.
     CommitResult write(StoreWrite const& write, std::uint64_t owner);
@@ -106,6 +108,7 @@ private:
     StoreRow read_without_pieces(StoreKey const& key);
     StoreRow with_pieces(StoreKey const& key, StoreRow row, std::size_t max_bytes);
     LoadResult take_over(StoreClaim const& claim, StoreRow row);
+    void claim_if_unclaimed(StoreWrite const& write, std::uint64_t owner);
     // Returns true if the statement has changed a row.
     bool write_row(SqliteStatement& statement, StoreWrite const& write, std::uint64_t owner,
                    bool is_piece);
@@ -131,6 +134,7 @@ private:
     SqliteStatement pieces_;
     SqliteStatement add_piece_;
     SqliteStatement drop_pieces_;
+    bool has_loaded_unclaimed_ = false;
 };
 
 /// RowPurging runs the requests of StorePurging, inside the caller's transaction.

@@ -317,6 +317,9 @@ private:
         bool const is_outcome_unknown =
             stage == Stage::commit && !file_.connection().in_transaction();
         roll_back();
+        if (requests.size() == 1 && try_load_without_space(requests[0], *error)) {
+            return;
+        }
         if (stage == Stage::requests && requests.size() == 1) {
             return fail_alone(requests[0], *error);
         }
@@ -329,6 +332,24 @@ private:
         run(requests.first(reached));
         run(requests.subspan(reached, 1));
         run(requests.subspan(reached + 1));
+    }
+
+    // A quota and the limit on a file's size cause the code of a failing disk.
+    bool try_load_without_space(Request& request, SqliteError const& error)
+    try {
+        if (request.call != Call::load ||
+            (error.code() != SQLITE_FULL && error.code() != SQLITE_IOERR) ||
+            (watch_ && watch_->is_restore_unfinished())) {
+            return false;
+        }
+        begin_reading_.run();
+        tables_.refresh();
+        request.load_result = rows_.load_unclaimed(request.write.key, request.max_bytes);
+        roll_back();
+        return true;
+    } catch (SqliteError const&) {
+        roll_back();
+        return false;
     }
 
     // Reports an error that the request has caused in a transaction of its own.

@@ -323,7 +323,12 @@ private:
     ViewResult execute(GrainView const& view, FindIncomplete const& search)
     {
         ViewResult result{StoreStatus::done};
-        add_rows(result, ViewSql(view, sqlite_dialect()).find_incomplete(search), search.limit);
+        ViewStatement const query = ViewSql(view, sqlite_dialect()).find_incomplete(search);
+        if (search.counts) {
+            result.count = first_number(bound(query)).value_or(0);
+        } else {
+            add_rows(result, query, search.limit);
+        }
         return result;
     }
 
@@ -364,6 +369,18 @@ private:
     ViewResult execute(GrainView const& view, UpdateSchema update)
     {
         SqliteDialect dialect;
+        std::vector<SchemaObject> existing;
+        SqliteStatement objects(*connection_, dialect.select_schema_objects(view).c_str());
+        while (objects.step()) {
+            existing.push_back({objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
+        }
+        objects.reset();
+        // Without the indexes, the search for each unfilled column would read the whole table.
+        for (std::string const& change : schema_changes(view, dialect, existing, update)) {
+            if (change.starts_with("CREATE INDEX")) {
+                connection_->run(change.c_str());
+            }
+        }
         for (ViewColumn const& column : view.columns) {
             if (!view.name.empty() && column.type != ColumnType::opaque &&
                 !is_plain(view, column) &&
@@ -371,12 +388,6 @@ private:
                 dialect.unfilled_columns.push_back(column.name);
             }
         }
-        std::vector<SchemaObject> existing;
-        SqliteStatement objects(*connection_, dialect.select_schema_objects(view).c_str());
-        while (objects.step()) {
-            existing.push_back({objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
-        }
-        objects.reset();
         for (std::string const& change : schema_changes(view, dialect, existing, update)) {
             connection_->run(change.c_str());
         }

@@ -44,11 +44,15 @@ function figures(cluster) {
     ]);
 }
 
+const problemBadges = { store: ["bad", "no store"], memory: ["bad", "no memory"], index: ["warning", "indexing"] };
+const problemsOf = (node) => node.isLive && node.report?.problems || [];
+
 export function statusOf(node) {
   if (!node.isLive) return node.status === "dead" ? ["bad", "dead"] : ["plain", node.status];
   if (node.status === "joining") return ["warning", "joining"];
   if (!node.report) return ["bad", "not responding"];
-  if (node.report.is_store_away) return ["bad", "no store"];
+  const [first] = problemsOf(node);
+  if (first) return problemBadges[first.reason] ?? ["warning", first.reason];
   return [node.status === "active" ? "good" : "warning", node.status];
 }
 
@@ -106,12 +110,13 @@ function grainTypes(cluster) {
 }
 
 function outages(cluster) {
-  function problem({ name, isLive, report, ended_at_ms }) {
+  function problem(node) {
+    const { name, isLive, report, ended_at_ms } = node;
     if (!isLive) return [`Node ${name} was declared dead `, ago(cluster, ended_at_ms), ". Its grains continue on the other nodes."];
-    return report ? `Node ${name} cannot write to the store, so its durable grains wait or refuse calls. Its log has the cause.`
+    return report ? problemsOf(node).map(({ text }) => `Node ${name} ${text}. `)
       : `Node ${name} is not responding. Its numbers are missing from this page.`;
   }
-  return cluster.nodes.filter((node) => statusOf(node)[0] === "bad").slice(0, 3)
+  return cluster.nodes.filter((node) => statusOf(node)[0] === "bad" || problemsOf(node).length > 0).slice(0, 3)
     .map((node) => h("p", { class: "banner", key: node.id }, problem(node)));
 }
 

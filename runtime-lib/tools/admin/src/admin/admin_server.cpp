@@ -18,6 +18,7 @@
 #include <janus/encoding.hpp>
 #include <janus/http.hpp>
 
+#include "activation/health.hpp"
 #include "admin/dashboard.hpp"
 #include "commit/grain_metrics.hpp"
 #include "message/mailbox/inbox_level.hpp"
@@ -90,6 +91,19 @@ void append_mailbox_metrics(std::vector<MetricValues>& all, Runtime& runtime)
     all.push_back(std::move(longest));
 }
 
+void append_health_metric(std::vector<MetricValues>& all, Runtime& runtime)
+{
+    std::vector<HealthProblem> const found = health_problems(host_of(runtime));
+    all.push_back({"janus_health_problems",
+                   "Problems that /readyz, the dashboard and `janusc cluster doctor` show.",
+                   MetricType::gauge,
+                   {"reason"}});
+    for (char const* const reason : {"store", "memory", "index"}) {
+        auto const count = std::ranges::count(found, reason, &HealthProblem::reason);
+        all.back().series.push_back({{reason}, static_cast<double>(count)});
+    }
+}
+
 // The names are those that Prometheus's own client libraries use.
 void append_process_metrics(std::vector<MetricValues>& all, Runtime& runtime)
 {
@@ -138,6 +152,7 @@ MetricsPage scrape_metrics(Runtime& runtime, std::string_view accept)
         static_cast<double>(runtime.clock().difference().millis()) / 1e3);
     std::vector<MetricValues> all = runtime.metrics.values();
     append_mailbox_metrics(all, runtime);
+    append_health_metric(all, runtime);
     append_process_metrics(all, runtime);
     ExpositionFormat const format = format_accepted_by(accept);
     return {exposition(all, format), std::string(content_type_of(format))};
@@ -208,6 +223,19 @@ std::string readiness_problem_of(ObservedNode const& node)
         return "stopping";
     }
     return node.runtime.is_starting ? "starting" : "";
+}
+
+// The first line explains the status, and each further line names a problem.
+HttpResponse readiness_response(ObservedNode const& node)
+{
+    std::string verdict = readiness_problem_of(node);
+    std::string lines;
+    for (HealthProblem const& one : health_problems(node.grains)) {
+        verdict = verdict.empty() && one.blocks_readiness ? "starting" : verdict;
+        lines += one.reason.empty() ? "" : fmt::format("\n{}: {}", one.reason, one.text);
+    }
+    return verdict.empty() ? plain_response(200, "ok" + lines)
+                           : plain_response(503, verdict + lines);
 }
 
 } // namespace
@@ -290,7 +318,7 @@ private:
             return http_response(200, page.body, page.content_type).with_header("vary", "accept");
         }
         if (path == "/readyz") {
-            return health_response(readiness_problem_of(inspector_.node()));
+            return readiness_response(inspector_.node());
         }
         if (path == "/livez") {
             return health_response(liveness_.run());

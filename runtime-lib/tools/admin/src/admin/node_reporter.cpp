@@ -11,7 +11,9 @@
 #include <janus/detail/message/actor_traits.hpp>
 #include <janus/version.hpp>
 
+#include "activation/health.hpp"
 #include "admin/grain_json.hpp"
+#include "admin/state_json.hpp"
 #include "commit/grain_metrics.hpp"
 #include "group/group_overview.hpp"
 #include "message/mailbox/inbox_level.hpp"
@@ -20,7 +22,6 @@
 #include "platform/platform.hpp"
 #include "quarantine/quarantine.hpp"
 #include "roles/cluster_member.hpp"
-#include "schema/state_json.hpp"
 #include "seams/real_world.hpp"
 #include "supervision/supervision_tree.hpp"
 
@@ -411,13 +412,19 @@ json::object NodeReporter::counts()
 {
     Runtime& runtime = node_.runtime;
     enable_shown_metrics();
+    json::array problems;
+    for (HealthProblem const& one : health_problems(node_.grains)) {
+        if (!one.reason.empty()) {
+            problems.push_back({{"reason", std::string(one.reason)}, {"text", one.text}});
+        }
+    }
     return {{"uptime_ms", runtime.elapsed_milliseconds()},
             {"cpu_ms", process_cpu_time().millis()},
             {"workers", runtime.worker_count()},
             {"memory_bytes", platform::resident_bytes().value_or(0)},
             {"memory_limit_bytes", runtime.memory_limit_bytes},
             {"is_memory_short", node_.grains.memory_guard.is_short()},
-            {"is_store_away", node_.grains.outage().is_any_shard_away(StoreAccess::write)},
+            {"problems", std::move(problems)},
             {"latency_bounds_seconds",
              json::value_from(runtime.get<GrainMetrics>().grain_turn_duration.values().bounds)},
             {"http_latency_counts", total_latency_counts(runtime.get<NetMetrics>().http_duration)},
