@@ -375,7 +375,10 @@ void scan_source(fs::path const& path, Declarations& found)
             has_records = true;
         } else if (std::size_t const at = line.find("\"@");
                    at != line.npos && !line.starts_with("//")) {
-            found.names.insert(word_at(line, at + 1));
+            // A name with a backslash is a part of a longer text.
+            if (std::string const name = word_at(line, at + 1); !name.ends_with('\\')) {
+                found.names.insert(name);
+            }
         }
     }
     if (has_records) {
@@ -418,6 +421,9 @@ std::map<std::string, std::string> read_lines(fs::path const& path)
     std::map<std::string, std::string> lines;
     std::ifstream file(path);
     for (std::string name, value; file >> name >> value;) {
+        if (name.ends_with('\\')) {
+            continue; // This is a part of an error message, and no stored name.
+        }
         // This enumerator has changed its name, but not its number.
         lines[name == "enum/ApiOutcome::too_large" ? "enum/ApiOutcome::view_too_large" : name] =
             value;

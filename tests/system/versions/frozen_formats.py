@@ -77,9 +77,9 @@ def check_saved_dump(path, engine):
     run("janusc", "state", "restore", "newer.dump")
     run("janusc", "state", "set", "bank.Loan", "2", "is_approved", "false")
     finish_all_work(store, path.parent)
-    # These records end with the work that they describe.
+    # These records end with the work that they describe. A program writes its own row anew.
     lasting = {(type_name, key, tag) for type_name, key, tag in kept_fields(newer)
-               if type_name != "@session" and tag != tag_of("@posts")}
+               if type_name not in ("@session", "@program") and tag != tag_of("@posts")}
     expect_equal({type_name for type_name, _, _ in lasting},
                  {"@quarantine", "bank.Account", "bank.Loan", "bank.Purchase"})
     expect_equal(lasting - kept_fields(dump()), set())
