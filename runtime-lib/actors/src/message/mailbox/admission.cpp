@@ -354,6 +354,17 @@ void MailboxAdmission::end_probe(Cell const& cell, ReplySlot& probe) noexcept
     }
 }
 
+// Such an ask takes no time. If it counted, a queue that is too long would seem quick enough.
+void MailboxAdmission::discount_abandoned_ask(Cell const& cell) noexcept
+{
+    Shard& shard = shard_of(cell);
+    LockGuard const guard(shard.lock);
+    auto const found = shard.mailboxes.find(&cell);
+    if (found != shard.mailboxes.end() && found->second.messages > 1) {
+        --found->second.messages;
+    }
+}
+
 // An interleaved ask bypasses the mailbox.
 bool try_refuse_late_ask(Address to, Envelope* envelope) noexcept
 {

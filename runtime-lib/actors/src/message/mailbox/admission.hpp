@@ -188,6 +188,8 @@ public:
     std::optional<AskError> judge(Address to, Envelope& ask);
     /// Call it in the cell's turn when a request with `is_probe` leaves the mailbox.
     void end_probe(Cell const& cell, ReplySlot& probe) noexcept;
+    /// Call it in the cell's turn when an ask leaves the mailbox because its caller has given up.
+    void discount_abandoned_ask(Cell const& cell) noexcept;
 
 private:
     struct Measured {

@@ -265,6 +265,9 @@ bool has_wanted_message(Cell& cell) noexcept
         }
         cell.queue = envelope->next;
         count_out(cell, *envelope);
+        if (is_ask(*envelope) && request_slot(envelope->slot)->is_abandoned()) {
+            cell.runtime->mailbox_admission.discount_abandoned_ask(cell);
+        }
         end_probe_if_any(cell, *envelope);
         // A withdrawn message that is not a request, such as a timer's, may still hold a `Reply`.
         drop_silently(envelope, request_slot(envelope->slot)->operations->is_request
