@@ -233,10 +233,12 @@ ViewStatement ViewSql::find_unready(SelectPage const& page) const
                         dialect_.is_valid(unique_index(index).name))};
 }
 
+// Only with a condition on the mark does SQLite always search the index of the incomplete rows.
 std::string ViewSql::find_unfilled(ViewColumn const& column) const
 {
-    return fmt::format("SELECT 1 FROM {} WHERE {} AND {} IS NULL LIMIT 1", table(), is_incomplete(),
-                       json_of(column));
+    std::string const search = fmt::format("SELECT 1 FROM {} WHERE {} AND {} IS NULL AND {}",
+                                           table(), is_incomplete(), json_of(column), mark());
+    return fmt::format("{0} IS NULL UNION ALL {0} = '{1}' LIMIT 1", search, failed_mark_value);
 }
 
 ViewStatement ViewSql::find_duplicates(ViewIndex const& index) const
