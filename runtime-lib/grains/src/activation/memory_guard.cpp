@@ -89,11 +89,14 @@ void MemoryGuard::resume_when_free(std::uint32_t generation)
 // Returns false if no grain is left. The next poll sees how much memory the batch has taken.
 bool MemoryGuard::resume_batch()
 {
+    if (host_.is_stopping()) {
+        return false;
+    }
     std::vector<std::uint32_t> batch;
     for (LockGuard const guard(lock_); !to_resume_.empty() && std::ssize(batch) < max_batch_size;) {
         batch.push_back(to_resume_.extract(to_resume_.begin()).value());
     }
-    for (std::uint32_t const generation : host_.is_stopping() ? decltype(batch)() : batch) {
+    for (std::uint32_t const generation : batch) {
         post_call(host_.find(generation, /*for_message=*/false),
                   make_call([](Cell& cell) { activation_of(cell).advance_alarm(); }));
     }
