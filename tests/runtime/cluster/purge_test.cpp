@@ -117,7 +117,7 @@ struct Depots : world_test::Cluster {
         world.store().lock_row(row_key(source), seconds(20));
         world.run_for(seconds(1));
         world.crash(row(source).owner - 1);
-        world.run_for(seconds(45));
+        world.run_for(seconds(105)); // for a minute, the rows fence the lost node's writes
         if (has_row(first_relay) || has_row(second_relay)) {
             return "a row stays";
         }

@@ -1,6 +1,8 @@
 // The part of the conformance suite for stores that covers deferred claims, and the writes that
 // claim their rows. The checks of a test case share one store.
 
+#include <ctime>
+
 #include <catch2.hpp>
 
 #include "providers.hpp"
@@ -60,6 +62,7 @@ StoreWrite claiming_write(Store& store, StoreKey const& key, std::uint64_t owner
     REQUIRE(found.status == StoreStatus::done);
     StoreWrite write = write_of(key, found.row.etag, found.row.epoch + 1, "c");
     write.write_id = 78;
+    write.stored_at = janus::RowTime(std::time(nullptr) * 1'000);
     write.claim = {found.row.owner, found.row.write_id, store.owner()};
     return write;
 }
@@ -117,6 +120,9 @@ void each_condition_is_checked(Store& store, bool appends, bool is_guest, std::s
     CHECK(commit_with([](StoreWrite& one) { ++one.expect_etag; }) == conflicts);
     CHECK(commit_with([](StoreWrite& one) { ++one.claim->write_id; }) == conflicts);
     CHECK(commit_with([](StoreWrite& one) { one.key.key += "missing"; }) == conflicts);
+    if (store.is_shared()) {
+        CHECK(commit_with([](StoreWrite& one) { one.stored_at = janus::RowTime(5); }) == conflicts);
+    }
     CHECK(summary_of(store, keys.back()) == "7 2 2 ab");
     CHECK(summary_of(store, hosts.back().key) == "7 2 2 ab");
     CHECK(commit_with([](StoreWrite&) {}) == std::vector(batch_size, StoreStatus::done));

@@ -319,6 +319,9 @@ TEST_CASE("a send to an atomic arm runs in its order, or becomes a dead letter",
 TEST_CASE("sends to an atomic arm are repeated after conflicts", "[cluster]")
 {
     Bank bank(GENERATE(1u, 3u));
+    for (std::int64_t const grain : {1, 2}) { // or one may have finished before the other is active
+        bank.plain(grain, {[](Teller&) {}});
+    }
     bank.plain(3, {[](Teller&) {
                    for (int call = 0; call < 20; ++call) {
                        Script script = pay(2 - call % 2, deposit(2));
