@@ -19,7 +19,7 @@ class JanusLexer(RegexLexer):
     filenames = ["*.jan"]
     tokens = {
         "root": [
-            (r"^( *)(on_\w+|init|migrate)(?=\()", bygroups(Text, Keyword)),
+            (r"^( *)(on_\w+|migrate)(?=\()", bygroups(Text, Keyword)),
             (r"\n| +", Text),
             (r"(//|#).*|/\*(?s:.*?)\*/", Comment),
             (r'\$"', String, "interpolated"),

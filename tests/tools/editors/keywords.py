@@ -8,7 +8,9 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 EDITORS = ROOT / "transpiler/tools/editors"
 # The lexer knows these words only in order to explain what Janus has instead.
-FOREIGN = {"genserver", "nil", "switch"}
+FOREIGN = {"genserver", "nil", "switch", "try"}
+# This word is highlighted as a part of its pragma.
+PRAGMAS = {"profile"}
 
 
 def patterns_in(node):
@@ -21,6 +23,7 @@ def patterns_in(node):
 
 tokens = (ROOT / "transpiler/syntax/tokens.def").read_text()
 keywords = set(re.findall(r'JANUS_TOKEN\((?:key)?word_\w+, "(\w+)"\)', tokens)) - FOREIGN
+keywords -= PRAGMAS
 
 textmate = json.loads((EDITORS / "vscode/janus.tmLanguage.json").read_text())
 lists = re.findall(r"\\b\(([a-z_|]+)\)", " ".join(patterns_in(textmate)))

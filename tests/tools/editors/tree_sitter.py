@@ -97,8 +97,8 @@ class Grammar(unittest.TestCase):
         )
 
     def test_else_belongs_to_a_let_only_on_its_line(self):
-        self.assertIn("(let_else", shape_of("let Some(x) := y else do\n    return\nend\n"))
-        self.assertIn("(else_clause", shape_of("if a do\n    let (x, _) := y\nelse\n    b\nend\n"))
+        self.assertIn("(let_else", shape_of("let Some(x) = y else do\n    return\nend\n"))
+        self.assertIn("(else_clause", shape_of("if a do\n    let (x, _) = y\nelse\n    b\nend\n"))
 
     def test_a_line_continues_only_with_an_operator(self):
         self.assertEqual(1, shape_of("a\n  // why\n  .b()\n  - c\n").count("_statement"))

@@ -30,26 +30,25 @@ const SUFFIX = PREFIX + 1;
 
 // These words are names unless the scanner finds that a keyword fits. The order is the scanner's.
 const contextualWords = [
-  'actor', 'after', 'case', 'child', 'comptime', 'dyn', 'errdefer', 'error', 'export', 'flags',
-  'graft', 'grain', 'loop', 'message', 'module', 'mut', 'namespace', 'package', 'profile',
-  'receive', 'shared', 'spec', 'supervisor', 'test', 'type', 'unique', 'use', 'yield',
+  'actor', 'after', 'case', 'child', 'comptime', 'dyn', 'ensures', 'errdefer', 'error', 'flags',
+  'graft', 'grain', 'invariant', 'loop', 'message', 'module', 'mut', 'namespace', 'receive',
+  'requires', 'shared', 'supervisor', 'test', 'type', 'unique', 'use', 'yield',
 ];
 const hooks = [
-  'init', 'on_start', 'on_stop', 'on_crash', 'on_activate', 'on_deactivate', 'on_migrate',
-  'on_down', 'on_reminder', 'on_returned', 'on_authorize', 'on_join', 'on_leave', 'on_tick',
-  'on_run',
+  'on_start', 'on_stop', 'on_crash', 'on_activate', 'on_deactivate', 'on_migrate', 'on_down',
+  'on_reminder', 'on_returned', 'on_authorize', 'on_join', 'on_leave', 'on_tick', 'on_run',
 ];
 
 const word = ($, ...texts) => choice(...texts.map(text => alias($[`_word_${text}`], text)));
 const separated = (separator, rule) => seq(rule, repeat(seq(separator, rule)));
 const commaList = rule => seq(separated(',', rule), optional(','));
-const enclosed = content => choice(seq('do', content, 'end'), seq('{', content, '}'));
+const enclosed = content => seq('do', content, 'end');
+const braced = content => seq('{', content, '}');
 const rangeOperator = () => choice('..', '..<', '..=');
-const arrow = () => choice('=>', '->');
 const typeName = $ => field('name', alias($.identifier, $.type_identifier));
 const key = $ => alias($._key, $.identifier);
 const typeAnnotation = $ => seq(':', field('type', $._type));
-const initializer = $ => seq(choice('=', ':='), field('value', $._right_value));
+const initializer = $ => seq(choice('=', ':='), field('value', $._expression));
 
 module.exports = grammar({
   name: 'janus',
@@ -62,25 +61,16 @@ module.exports = grammar({
   externals: $ => [
     $._line_end,
     $._signature_continues,
-    $._else_follows,
     $._let_else_follows,
     $._on_same_line,
     $._shared_end,
-    $._argument_follows,
-    $._value_and_else_follow,
-    $._patterns_follow,
     $._arms_follow,
-    $._error_name_follows,
     $._argument_comma,
     $._literal_brace,
     $._map_brace,
-    $._closure_brace,
-    $._trailing_do,
     $._end_as_name,
     $._key,
     $.array_size,
-    '{',
-    'do',
     'end',
     $._during_recovery,
     ...contextualWords.map(text => $[`_word_${text}`]),
@@ -88,22 +78,13 @@ module.exports = grammar({
 
   supertypes: $ => [$._expression, $._type, $._pattern, $._declaration],
 
-  // Among arguments, `fn(a)` begins either a closure or a type.
-  conflicts: $ => [
-    [$.parameters, $.function_type],
-    [$.parameter, $.named_type],
-    [$.parameter, $._parameter_type],
-  ],
-
   rules: {
     source_file: $ => optional($._statements),
 
     _statements: $ => repeat1(choice($.annotation, ';', seq($._statement, $._statement_end))),
     _statement_end: $ => choice($._line_end, ';'),
     // Accepting what can follow an expression in a statement lets both share their states.
-    _member_end: $ => choice(
-      $._line_end, ';', ',', $._argument_follows, alias($._argument_comma, ','),
-    ),
+    _member_end: $ => choice($._line_end, ';', ',', alias($._argument_comma, ',')),
     _statement: $ => choice(
       $._declaration,
       $.binding,
@@ -123,7 +104,6 @@ module.exports = grammar({
 
     _declaration: $ => choice(
       $.module_declaration,
-      $.profile_declaration,
       $.import_declaration,
       $.function_declaration,
       $.struct_declaration,
@@ -144,28 +124,18 @@ module.exports = grammar({
       optional(alias($._adjacent_arguments, $.arguments)),
     ),
     _adjacent_arguments: $ => seq(token.immediate('('), optional($._argument_list), ')'),
-    visibility: $ => choice('pub', word($, 'export')),
+    visibility: _ => 'pub',
 
-    module_declaration: $ => seq(
-      word($, 'module', 'package'),
-      choice($.module_path, $.string),
-      optional(seq('{', repeat(seq(repeat1($.identifier), $._name_list)), '}')),
-    ),
-    _name_list: $ => seq('{', repeat(choice($.identifier, '.', ',')), '}'),
-    profile_declaration: $ => seq(word($, 'profile'), ':', $.identifier, optional('!')),
+    module_declaration: $ => seq(word($, 'module'), $.module_path),
     import_declaration: $ => choice(
       seq(
         choice('import', word($, 'use')),
-        choice($.module_path, $.string, seq($.identifier, $.string)),
+        choice($.module_path, seq($.identifier, $.string)),
         optional(seq('as', field('alias', $.identifier))),
       ),
-      seq('using', $.module_path),
       seq(word($, 'graft'), field('alias', $.identifier), '=', $.identifier, $.string),
     ),
-    module_path: $ => seq(
-      $.identifier,
-      repeat(seq(choice('.', '::', '/'), choice($.identifier, $.imported_names))),
-    ),
+    module_path: $ => seq($.identifier, repeat(seq('.', choice($.identifier, $.imported_names)))),
     imported_names: $ => seq('{', optional(commaList($.identifier)), '}'),
 
     function_declaration: $ => seq(
@@ -176,17 +146,14 @@ module.exports = grammar({
       optional(seq(optional($._signature_continues), field('body', $.block))),
     ),
     _function_head: $ => seq(
-      choice('func', 'fn'),
+      'func',
       repeat(seq(field('owner', alias($.identifier, $.type_identifier)), '.')),
       field('name', $.identifier),
       optional($.type_parameters),
       $.parameters,
       optional($._result),
     ),
-    _result: $ => choice(
-      seq(choice('->', '!', '?'), field('result', $._type)),
-      field('result', $.list_type),
-    ),
+    _result: $ => seq('->', field('result', $._type)),
     function_clause: $ => prec.right(choice(
       seq('with', $.identifier, optional(seq('where', $._expression))),
       seq('where', separated(',', $.type_parameter)),
@@ -196,15 +163,12 @@ module.exports = grammar({
     _parameter_list: $ => commaList($.parameter),
     parameter: $ => seq(
       repeat($.annotation),
-      repeat(choice(word($, 'comptime', 'mut'), '&', '*')),
+      repeat(choice(word($, 'comptime', 'mut'), '&')),
       field('name', $.identifier),
       optional(typeAnnotation($)),
       optional(seq('=', field('value', $._expression))),
     ),
-    type_parameters: $ => choice(
-      seq('[', $._type_parameter_list, ']'),
-      seq('<', $._type_parameter_list, '>'),
-    ),
+    type_parameters: $ => seq('[', $._type_parameter_list, ']'),
     _type_parameter_list: $ => commaList($.type_parameter),
     type_parameter: $ => prec(1, seq(typeName($), optional($._bounds))),
     _bounds: $ => seq(':', separated('+', $._type)),
@@ -216,7 +180,7 @@ module.exports = grammar({
       optional($.type_parameters),
       optional(seq(optional($._signature_continues), field('body', $.member_list))),
     ),
-    member_list: $ => enclosed(optional($._members)),
+    member_list: $ => braced(optional($._members)),
     _members: $ => repeat1(choice(
       $.annotation,
       seq(choice($.field_declaration, $.function_declaration), $._member_end),
@@ -230,12 +194,12 @@ module.exports = grammar({
 
     enum_declaration: $ => seq(
       optional($.visibility),
-      field('kind', choice('enum', 'union', word($, 'message', 'error', 'flags'))),
+      field('kind', choice('enum', word($, 'message', 'error', 'flags'))),
       typeName($),
       optional($.type_parameters),
       field('body', $.case_list),
     ),
-    case_list: $ => enclosed(optional($._cases)),
+    case_list: $ => braced(optional($._cases)),
     _cases: $ => repeat1(choice($.annotation, seq($.case_declaration, $._member_end))),
     case_declaration: $ => seq(
       field('name', $.identifier),
@@ -243,7 +207,6 @@ module.exports = grammar({
         seq('(', optional(commaList(seq(repeat($.annotation), $._type))), ')'),
         $.member_list,
         seq('=', field('value', $._expression)),
-        typeAnnotation($),
       )),
     ),
 
@@ -270,7 +233,7 @@ module.exports = grammar({
       optional($.type_parameters),
       '=',
       optional(word($, 'unique')),
-      choice(field('type', $._type), seq('enum', field('body', $.case_list))),
+      field('type', $._type),
     ),
     extern_declaration: $ => seq(
       optional($.visibility),
@@ -279,7 +242,7 @@ module.exports = grammar({
       repeat(choice(seq('=', $.string), field('body', $.case_list))),
     ),
     test_declaration: $ => seq(
-      word($, 'test', 'spec'),
+      word($, 'test'),
       field('name', $.string),
       field('body', $.block),
     ),
@@ -287,8 +250,9 @@ module.exports = grammar({
       optional($.visibility),
       word($, 'namespace'),
       field('name', $.identifier),
-      field('body', $.block),
+      field('body', alias($._namespace_body, $.block)),
     ),
+    _namespace_body: $ => braced(optional($._statements)),
 
     // Actors and supervisors
 
@@ -321,7 +285,7 @@ module.exports = grammar({
       choice(seq($._arms_follow, $._arms), $._statements),
       optional(seq($.after_clause, $._statement_end)),
     ),
-    after_clause: $ => seq(word($, 'after'), $._expression, $._case_body),
+    after_clause: $ => seq(word($, 'after'), $._expression, $._arm_body),
 
     supervisor_declaration: $ => seq(
       optional($.visibility),
@@ -336,40 +300,28 @@ module.exports = grammar({
       seq(choice($.child, $.option, $.function_declaration), $._member_end),
     ))),
     child: $ => seq(word($, 'child'), $._expression),
-    option: $ => seq(
-      field('name', $.identifier), ':', optional(':'), field('value', $._expression),
-    ),
+    option: $ => seq(field('name', $.identifier), ':', field('value', $._expression)),
 
     // Statements
 
-    block: $ => enclosed(optional($._block_content)),
-    _block_content: $ => choice(
-      seq(alias($._block_parameters, $.closure_parameters), optional($._statements)),
-      $._statements,
-    ),
-    _block_parameters: $ => prec(1, closureParameters($)),
-    _brace_block: $ => seq('{', optional($._statements), '}'),
+    block: $ => enclosed(optional($._statements)),
 
     binding: $ => seq(
       optional($.visibility),
       choice('let', 'const', 'var'),
-      optional(word($, 'mut')),
       field('pattern', $._alternatives),
       optional(typeAnnotation($)),
-      optional(initializer($)),
+      optional(seq(initializer($), repeat($._spawn_option))),
       optional(choice($.guard, $.let_else)),
     ),
     let_else: $ => seq($._let_else_follows, 'else', $.expression_statement),
-    expression_statement: $ => seq($._right_value, repeat($.guard)),
-    _right_value: $ => choice($._expression, $.command_call),
-    // This rule also covers the arguments after `spawn X`.
-    command_call: $ => seq(
-      field('function', $._expression),
-      repeat1(seq(
-        choice($._argument_follows, alias($._argument_comma, ',')),
-        choice($._expression, $.named_argument),
-      )),
+    expression_statement: $ => seq(
+      choice($._expression, $.contract),
+      repeat($._spawn_option),
+      repeat($.guard),
     ),
+    contract: $ => seq(word($, 'requires', 'ensures', 'invariant'), $._expression),
+    _spawn_option: $ => seq(alias($._argument_comma, ','), $.named_argument),
     guard: $ => seq(choice('when', 'unless'), $._expression),
     defer_statement: $ => seq(
       choice('defer', word($, 'errdefer')),
@@ -386,7 +338,8 @@ module.exports = grammar({
     for_statement: $ => seq(
       optional($._label),
       'for',
-      optional(seq($._patterns_follow, separated(',', field('pattern', $._pattern)), 'in')),
+      separated(',', field('pattern', $._pattern)),
+      'in',
       field('value', $._expression),
       optional($.guard),
       field('body', $.block),
@@ -396,37 +349,34 @@ module.exports = grammar({
       optional(word($, 'shared')),
       field('name', $.identifier),
       optional(typeAnnotation($)),
-      choice('=', ':='),
+      '=',
       field('value', $._expression),
       field('body', $.block),
     ),
     with_statement: $ => seq(
       'with',
       separated(',', seq($._expression, optional(seq('<-', $._expression)))),
-      enclosed(seq(optional($._statements), optional(seq('else', optional($._block_content))))),
+      enclosed(seq(optional($._statements), optional($._with_else))),
     ),
+    _with_else: $ => seq(
+      'else', optional(alias($._error_name, $.closure_parameters)), optional($._statements),
+    ),
+    _error_name: $ => prec(1, closureParameters($)),
 
     // Branches
 
     _condition: $ => choice($._expression, $.let_condition),
     let_condition: $ => seq('let', field('pattern', $._alternatives), '=', $._expression),
-    if_expression: $ => prec.right(seq(
+    if_expression: $ => seq(
       'if',
       field('condition', $._condition),
-      choice(
-        seq($._branches, 'end', optional($._else_value)),
-        seq(alias($._brace_block, $.block), optional($._else_value)),
-        seq($._value_and_else_follow, $._expression, 'else', $._expression),
-        $.jump_expression,
-      ),
-    )),
-    _branches: $ => seq($._branch, repeat($.else_if_clause), optional($.else_clause)),
-    _branch: $ => seq(choice('do', 'then'), optional($._statements)),
-    else_if_clause: $ => seq(
-      'else', $._on_same_line, 'if', field('condition', $._condition), $._branch,
+      enclosed(seq(optional($._statements), repeat($.else_if_clause), optional($.else_clause))),
     ),
-    else_clause: $ => seq('else', optional(seq($._on_same_line, 'do')), optional($._statements)),
-    _else_value: $ => seq($._else_follows, 'else', choice($.block, $.if_expression)),
+    else_if_clause: $ => seq(
+      'else', $._on_same_line, 'if', field('condition', $._condition),
+      'do', optional($._statements),
+    ),
+    else_clause: $ => seq('else', optional($._statements)),
 
     match_expression: $ => seq(
       'match',
@@ -435,22 +385,18 @@ module.exports = grammar({
     ),
     _arms: $ => repeat1(choice($.annotation, seq($.arm, choice($._statement_end, ',')))),
     arm: $ => seq(
-      optional(choice('|', word($, 'case'))),
+      '|',
       field('pattern', $._alternatives),
-      optional(alias($._arm_guard, $.guard)),
-      $._case_body,
+      optional($.guard),
+      $._arm_body,
     ),
-    _arm_guard: $ => seq(choice('when', 'if'), $._expression),
-    _case_body: $ => field('body', choice(
-      seq(arrow(), repeat($.annotation), $._simple_statement),
-      $.block,
-    )),
+    _arm_body: $ => field('body', seq('=>', repeat($.annotation), $._simple_statement)),
 
     select_expression: $ => seq('select', enclosed(optional($._select_cases))),
     _select_cases: $ => repeat1(seq($.select_case, $._statement_end)),
     select_case: $ => seq(
       choice(seq(word($, 'case'), $._expression), seq('timeout', $.arguments), 'default'),
-      $._case_body,
+      field('body', $.block),
     ),
 
     // Expressions
@@ -493,7 +439,7 @@ module.exports = grammar({
     _elements: $ => seq(separated(choice(',', ';'), $._value_or_type), optional(',')),
     map_expression: $ => seq(alias($._map_brace, '{'), optional($._field_values), '}'),
     struct_expression: $ => prec(SUFFIX, seq(
-      choice(field('type', $._expression), '.'),
+      field('type', $._expression),
       alias($._literal_brace, '{'),
       optional($._field_values),
       '}',
@@ -511,7 +457,7 @@ module.exports = grammar({
 
     member_expression: $ => prec(SUFFIX, seq(
       field('value', choice($._expression, alias('nursery', $.identifier))),
-      choice('.', '?.', '.?.', alias(token.immediate('::'), '::')),
+      choice('.', '?.', '.?.'),
       choice(field('name', $.identifier), alias(/\d+/, $.number), '*', '?'),
     )),
     index_expression: $ => prec(SUFFIX, seq(
@@ -524,14 +470,7 @@ module.exports = grammar({
       $._value_or_type,
       seq(optional($._value_or_type), choice(',', ':', '::'), optional($._indexes)),
     ),
-    call_expression: $ => prec(SUFFIX, seq(
-      field('function', $._expression),
-      choice($.arguments, alias($._trailing_block, $.block)),
-    )),
-    _trailing_block: $ => choice(
-      seq(alias($._trailing_do, 'do'), optional($._block_content), 'end'),
-      seq(alias($._closure_brace, '{'), $._block_content, '}'),
-    ),
+    call_expression: $ => prec(SUFFIX, seq(field('function', $._expression), $.arguments)),
     // At the start of a statement, `@` begins an annotation instead.
     builtin_call: $ => seq(alias(token(prec(-1, '@')), '@'), field('name', $.identifier)),
     arguments: $ => seq('(', optional($._argument_list), ')'),
@@ -542,15 +481,14 @@ module.exports = grammar({
     // A type among values is parsed as an expression, unless it cannot be one.
     _value_or_type: $ => choice($._expression, alias($._type_only, $.type_argument)),
     _type_only: $ => choice(
-      seq(choice('?', '*', $.array_size, seq('&', word($, 'dyn'))), $._type),
+      seq(choice('?', '!', '*', $.array_size, seq('&', word($, 'dyn'))), $._type),
       seq($._expression, '!', $._type),
       $.function_type,
     ),
 
     unary_expression: $ => prec(PREFIX, seq(
       choice(
-        '-', '!', '~', '**', 'not', 'try', 'await', word($, 'comptime'),
-        seq('&', optional(word($, 'mut'))),
+        '-', '~', '**', 'not', 'await', word($, 'comptime'), seq('&', optional(word($, 'mut'))),
       ),
       $._expression,
     )),
@@ -569,16 +507,12 @@ module.exports = grammar({
     ),
     assignment_expression: $ => prec.right(LOWEST, seq(
       field('left', $._expression),
-      choice('=', ':=', '+=', '-=', '*=', '/=', '%=', '&=', '|=', '^=', '<<=', '>>='),
+      choice('=', '+=', '-=', '*=', '/=', '%=', '&=', '|=', '^=', '<<=', '>>='),
       field('right', $._expression),
     )),
     cast_expression: $ => prec(SUFFIX, seq($._expression, 'as', field('type', $._type_operand))),
     propagate_expression: $ => prec(SUFFIX, seq($._expression, '?')),
-    catch_expression: $ => prec.right(LOWEST, seq(
-      $._expression,
-      'catch',
-      choice($._expression, seq($._error_name_follows, field('name', $.identifier), $.block)),
-    )),
+    catch_expression: $ => prec.right(LOWEST, seq($._expression, 'catch', $._expression)),
     context_expression: $ => prec.left(SUFFIX, seq($._expression, 'with', $._expression)),
     spawn_expression: $ => prec(PREFIX, seq(choice('spawn', 'async'), $._expression)),
     nursery_expression: $ => seq('nursery', optional($._nursery_head), field('body', $.block)),
@@ -594,7 +528,7 @@ module.exports = grammar({
       seq($.closure_parameters, field('body', $._expression)),
       seq($._closure_head, field('body', $.block)),
     )),
-    _closure_head: $ => seq(choice('func', 'fn'), $.parameters, optional($._result)),
+    _closure_head: $ => seq('func', $.parameters, optional($._result)),
     closure_parameters: $ => closureParameters($),
     _closure_parameter: $ => seq(
       $._pattern,
@@ -624,8 +558,8 @@ module.exports = grammar({
       prec(1, seq(field('name', $.identifier), $._payload_pattern)),
     )),
     _case_path: $ => seq(
-      optional(separated(choice('.', '::'), alias($.identifier, $.type_identifier))),
-      choice('.', '::'),
+      optional(separated('.', alias($.identifier, $.type_identifier))),
+      '.',
       field('name', $.identifier),
     ),
     _payload_pattern: $ => choice($.tuple_pattern, $.fields_pattern),
@@ -659,19 +593,12 @@ module.exports = grammar({
       $.struct_type,
     ),
     named_type: $ => prec.right(seq(
-      repeat(seq(field('module', $.identifier), choice('.', '::'))),
+      repeat(seq(field('module', $.identifier), '.')),
       typeName($),
       optional($.type_arguments),
     )),
-    type_arguments: $ => choice(
-      seq(token.immediate('['), optional($._type_list), ']'),
-      seq(token.immediate('<'), optional($._type_list), '>'),
-      seq(token.immediate('('), optional($._type_list), ')'),
-    ),
-    optional_type: $ => choice(
-      prec(4, seq('?', $._type_operand)),
-      prec(3, seq($._type_operand, '?')),
-    ),
+    type_arguments: $ => seq(token.immediate('['), optional($._type_list), ']'),
+    optional_type: $ => prec(4, seq('?', $._type_operand)),
     list_type: $ => prec(4, choice(
       seq('[', $._type, ']'),
       seq($.array_size, optional('const'), $._type_operand),
@@ -684,7 +611,7 @@ module.exports = grammar({
     tuple_type: $ => seq('(', optional($._type_list), ')'),
     function_type: $ => prec.right(seq(
       optional('async'),
-      choice('func', 'fn'),
+      'fn',
       '(',
       optional($._parameter_types),
       ')',
@@ -693,7 +620,7 @@ module.exports = grammar({
     _parameter_types: $ => commaList($._parameter_type),
     _parameter_type: $ => seq(optional(seq($.identifier, ':')), $._type),
     _type_list: $ => commaList($._type),
-    struct_type: $ => seq(optional('struct'), $.member_list),
+    struct_type: $ => $.member_list,
     result_type: $ => prec.right(1, seq(optional($._type), '!', $._type)),
     union_type: $ => prec.left(2, seq($._type, '|', $._type)),
 
@@ -735,7 +662,7 @@ module.exports = grammar({
     identifier: _ => /[A-Za-z_]\w*/,
     doc_comment: _ => /\/\/(!.*|\/([^\/\n].*)?)/,
     comment: _ => token(choice(/(\/\/|#).*/, /\/\*[^*]*\*+([^\/*][^*]*\*+)*\//)),
-    directive: _ => /\{\.([a-z][^\n]*\.\}|profile *:[^\n}]*\})/,
+    directive: _ => /\{\.profile *:[^\n}]*\}/,
   },
 });
 

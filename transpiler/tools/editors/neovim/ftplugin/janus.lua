@@ -11,7 +11,7 @@ vim.wo[0][0].foldexpr = 'v:lua.vim.treesitter.foldexpr()'
 function _G.janus_indent()
   local previous = vim.fn.prevnonblank(vim.v.lnum - 1)
   local code = vim.fn.getline(previous):gsub('"[^"]*"', '""'):gsub('//.*', '')
-  local opens = vim.fn.match(code, [[\v(<(do|then|else)(\s*\|[^|]*\|)?|[([{])\s*$]]) >= 0
+  local opens = vim.fn.match(code, [[\v(<(do|else)(\s*\|[^|]*\|)?|[([{])\s*$]]) >= 0
   local closes = vim.fn.match(vim.fn.getline(vim.v.lnum), [=[\v^\s*((end|else)>|[)}\]])]=]) >= 0
   local levels = (opens and 1 or 0) - (closes and 1 or 0)
   return math.max(vim.fn.indent(previous) + levels * vim.fn.shiftwidth(), 0)

@@ -26,7 +26,6 @@
 (extern_declaration name: (identifier) @function)
 (builtin_call name: (identifier) @function.builtin)
 ((call_expression function: (identifier) @function.call) (#match? @function.call "^[a-z_]"))
-(command_call function: (identifier) @function.call)
 ((call_expression function: (member_expression name: (identifier) @function.method.call))
   (#match? @function.method.call "^[a-z_]"))
 
@@ -60,24 +59,22 @@
 
 [
   "after" "async" "await" "child" "const" "defer" "do" "does" "end" "ensures" "errdefer" "from"
-  "implements" "let" "migrate" "nursery" "profile" "receive" "requires" "spawn" "spec" "test" "to"
+  "implements" "invariant" "let" "migrate" "nursery" "receive" "requires" "spawn" "test" "to"
   "using" "var" "where" "with"
 ] @keyword
 [
-  "init" "on_activate" "on_crash" "on_deactivate" "on_down" "on_migrate" "on_reminder"
+  "on_activate" "on_crash" "on_deactivate" "on_down" "on_migrate" "on_reminder"
   "on_authorize" "on_join" "on_leave" "on_returned" "on_run" "on_start" "on_stop" "on_tick"
 ] @keyword
 [
   "actor" "enum" "error" "flags" "grain" "impl" "message" "namespace" "struct" "supervisor" "trait"
-  "type" "union"
+  "type"
 ] @keyword.type
-["comptime" "dyn" "export" "extern" "mut" "pub" "shared" "unique"] @keyword.modifier
+["comptime" "dyn" "extern" "mut" "pub" "shared" "unique"] @keyword.modifier
 ["fn" "func"] @keyword.function
-["graft" "import" "module" "package" "use"] @keyword.import
+["graft" "import" "module" "use"] @keyword.import
 ["and" "as" "in" "not" "or"] @keyword.operator
-[
-  "case" "default" "else" "if" "match" "select" "then" "timeout" "unless" "when"
-] @keyword.conditional
+["case" "default" "else" "if" "match" "select" "timeout" "unless" "when"] @keyword.conditional
 ["break" "continue" "for" "loop" "while"] @keyword.repeat
 ["return" "yield"] @keyword.return
-["catch" "fail" "try"] @keyword.exception
+["catch" "fail"] @keyword.exception

@@ -5,6 +5,7 @@
   (arguments)
   (block)
   (case_list)
+  (if_expression)
   (list_expression)
   (map_expression)
   (match_expression)
@@ -17,8 +18,6 @@
   (tuple_expression)
   (with_statement)
 ] @indent
-
-(if_expression ["do" "then"]) @indent
 
 ["end" "}" ")" "]"] @outdent
 (else_clause "else" @outdent)

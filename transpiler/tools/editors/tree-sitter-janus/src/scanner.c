@@ -1,7 +1,7 @@
 // Scans the tokens of Janus that depend on line breaks or on the text after them. Each rule follows
 // a predicate in transpiler/syntax/grammar. The scanner has no state. It learns about the context
-// from the tokens that the parser would accept: for example, `do` is acceptable after an operand
-// only in the head of a statement such as `if`.
+// from the tokens that the parser would accept: for example, `end` is a variable only where no
+// block can end.
 
 #include "tree_sitter/parser.h"
 
@@ -11,62 +11,48 @@
 enum Token {
     LINE_END,            // A statement ends before a closer, and at a line break unless it goes on.
     SIGNATURE_CONTINUES, // The next line begins with a clause or the body of a declaration.
-    ELSE_FOLLOWS,        // An `else` continues an `if` whose branch is closed.
     LET_ELSE_FOLLOWS,    // An `else` follows the value of a `let` on the same line.
-    ON_SAME_LINE,        // `if` or `do` follows `else` directly, and needs no `end` of its own.
+    ON_SAME_LINE,        // `if` follows `else` directly, and needs no `end` of its own.
     SHARED_END,          // The `end` of a `receive` has also closed the actor.
-    ARGUMENT_FOLLOWS,    // An argument follows without parentheses, as in `print "x"`.
-    VALUE_AND_ELSE_FOLLOW, // A condition is followed by `a else b`.
-    PATTERNS_FOLLOW,       // A `for` has patterns and `in`, unlike `for list do |x|`.
-    ARMS_FOLLOW,           // A `receive` has arms rather than statements.
-    ERROR_NAME_FOLLOWS,    // `catch` is followed by a name and a block.
+    ARMS_FOLLOW,         // A `receive` has arms rather than statements.
 
-    ARGUMENT_COMMA, // A comma continues `spawn X, a` or `print a, b`.
+    ARGUMENT_COMMA, // A comma continues `spawn X, node: n`.
     LITERAL_BRACE,  // `{` opens the fields of `Point { x: 1 }`.
     MAP_BRACE,      // `{` opens a map.
-    CLOSURE_BRACE,  // `{` opens a closure that is the last argument of a call.
-    TRAILING_DO,    // `do` opens such a closure.
     END_AS_NAME,    // `end` is a variable, as in `(end - start)`.
     KEY,            // Any word before a colon names a field or an argument, even a keyword.
-    ARRAY_SIZE,     // The `[4]` of `[4]i64`, or the `[]` of `[]u8`.
+    ARRAY_SIZE,     // The `[4]` of `[4]i64`, or the `[]` of `[]i64`.
 
-    BLOCK_BRACE, // These three are here only so that the scanner knows where they are acceptable.
-    DO,
-    END,
+    END,             // It is here only so that the scanner knows where it is acceptable.
     DURING_RECOVERY, // No rule has this token, so it is acceptable only after a syntax error.
     FIRST_CONTEXTUAL_WORD,
 };
 
 // What must follow a contextual word on its line to make it a keyword.
-typedef enum { NAME, NAME_AND_BODY, OPERAND, STRING, BLOCK, NAME_OR_BLOCK, NO_COLON, COLON } Sequel;
+typedef enum { NAME, NAME_AND_BODY, OPERAND, STRING, BLOCK, NAME_OR_BLOCK, NO_COLON } Sequel;
 
 static struct {
     char const* text;
     Sequel sequel;
 } const contextual_words[] = {
-    {"actor", NAME},       {"after", OPERAND},
-    {"case", OPERAND},     {"child", NO_COLON},
-    {"comptime", OPERAND}, {"dyn", NAME},
-    {"errdefer", OPERAND}, {"error", NAME_AND_BODY},
-    {"export", NAME},      {"flags", NAME_AND_BODY},
-    {"graft", NAME},       {"grain", NAME},
-    {"loop", BLOCK},       {"message", NAME},
-    {"module", OPERAND},   {"mut", OPERAND},
-    {"namespace", NAME},   {"package", NAME},
-    {"profile", COLON},    {"receive", NAME_OR_BLOCK},
-    {"shared", NAME},      {"spec", STRING},
-    {"supervisor", NAME},  {"test", STRING},
-    {"type", NAME},        {"unique", OPERAND},
-    {"use", NAME},         {"yield", OPERAND},
+    {"actor", NAME},          {"after", OPERAND},    {"case", OPERAND},
+    {"child", NO_COLON},      {"comptime", OPERAND}, {"dyn", NAME},
+    {"ensures", OPERAND},     {"errdefer", OPERAND}, {"error", NAME_AND_BODY},
+    {"flags", NAME_AND_BODY}, {"graft", NAME},       {"grain", NAME},
+    {"invariant", OPERAND},   {"loop", BLOCK},       {"message", NAME},
+    {"module", NAME},         {"mut", OPERAND},      {"namespace", NAME},
+    {"receive", NAME_OR_BLOCK}, {"requires", OPERAND}, {"shared", NAME},
+    {"supervisor", NAME},     {"test", STRING},      {"type", NAME},
+    {"unique", OPERAND},      {"use", NAME},         {"yield", OPERAND},
 };
 
 // The keywords that can follow an operand, and so do not begin another one.
 static char const infix_words[] =
-    " after and as catch do else end ensures if in or requires then unless when where with ";
+    " after and as catch do else end ensures if in or requires unless when where with ";
 
 // After `end` or `}`, a declaration may begin on the same line.
 static char const declaration_words[] =
-    " actor enum error fn func grain impl message pub struct supervisor trait type ";
+    " actor enum error func grain impl message pub struct supervisor trait type ";
 
 // A word with a space on each side, so that it can be searched for in a list of words. Longer words
 // are cut off, which is harmless because no keyword is that long.
@@ -172,9 +158,10 @@ static void skip_quoted(TSLexer* lexer)
     advance(lexer);
 }
 
-// Returns whether an arrow follows on this line, outside of the `depth` brackets that are open.
-static bool arm_follows(TSLexer* lexer, int depth)
+// Returns whether `=>` follows on this line, outside of brackets.
+static bool arm_follows(TSLexer* lexer)
 {
+    int depth = 0;
     while (!lexer->eof(lexer) && depth >= 0) {
         if (at_any(lexer, "\"'")) {
             skip_quoted(lexer);
@@ -191,7 +178,7 @@ static bool arm_follows(TSLexer* lexer, int depth)
             advance(lexer);
             if (character == '/' && lexer->lookahead == '/') {
                 skip_rest_of_line(lexer);
-            } else if (depth == 0 && (character == '=' || character == '-') && accept(lexer, '>')) {
+            } else if (depth == 0 && character == '=' && accept(lexer, '>')) {
                 return true;
             } else if (!(may_precede_equals && accept(lexer, '=')) && character == '=' && !depth) {
                 return false;
@@ -201,31 +188,12 @@ static bool arm_follows(TSLexer* lexer, int depth)
     return false;
 }
 
-// Returns whether the content of a brace begins with `name:`, and that is not the label of a loop.
+// Returns whether `name:` follows.
 static bool key_follows(TSLexer* lexer)
 {
-    if (at_any(lexer, "\"")) {
-        skip_quoted(lexer);
-    } else if (accept(lexer, '(')) { // a computed key
-        for (int depth = 1; depth > 0 && !lexer->eof(lexer);) {
-            if (at_any(lexer, "\"'")) {
-                skip_quoted(lexer);
-            } else {
-                depth += at_any(lexer, "(") - at_any(lexer, ")");
-                advance(lexer);
-            }
-        }
-    } else if (at_digit(lexer)) {
-        skip_any(lexer, "0123456789._");
-    } else if (read_word(lexer).text[1] == ' ') {
-        return false;
-    }
+    bool const has_name = read_word(lexer).text[1] != ' ';
     skip_any(lexer, " \t");
-    if (!accept(lexer, ':') || at_any(lexer, ":=")) {
-        return false;
-    }
-    skip_any(lexer, " \t\r\n");
-    return !is_in(read_word(lexer), " while for loop ");
+    return has_name && at_any(lexer, ":");
 }
 
 // Returns whether a line that begins with this punctuation continues the previous line.
@@ -237,14 +205,10 @@ static bool punctuation_continues(TSLexer* lexer)
             return false;
         }
         skip_any(lexer, " ");
-        bool const has_brace = accept(lexer, '{');
-        if (has_brace && skip_to_code(lexer) && key_follows(lexer)) {
-            return false;
-        }
-        return !arm_follows(lexer, has_brace);
+        return !(accept(lexer, '{') && skip_to_code(lexer) && key_follows(lexer));
     }
     if (accept(lexer, '-')) {
-        return at_any(lexer, ">") || (at_any(lexer, " ") && !arm_follows(lexer, 0));
+        return at_any(lexer, "> ");
     }
     if (accept(lexer, '|')) {
         return at_any(lexer, ">");
@@ -258,27 +222,6 @@ static bool punctuation_continues(TSLexer* lexer)
     return at_any(lexer, "+*%>=?,");
 }
 
-static bool opens_else_branch(TSLexer* lexer)
-{
-    skip_any(lexer, " \t");
-    return at_any(lexer, "{") || is_in(read_word(lexer), " if do ");
-}
-
-// Returns whether a word comes before any of the characters `limits`.
-static bool word_follows(TSLexer* lexer, char const* word, char const* limits)
-{
-    while (!lexer->eof(lexer) && !at_any(lexer, limits)) {
-        if (at_any(lexer, "\"'")) {
-            skip_quoted(lexer);
-        } else if (!at_letter(lexer)) {
-            advance(lexer);
-        } else if (is_in(read_word(lexer), word)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool scan_line_break(TSLexer* lexer, bool const* valid)
 {
     if (!skip_to_code(lexer)) {
@@ -290,46 +233,27 @@ static bool scan_line_break(TSLexer* lexer, bool const* valid)
     }
     bool const is_word = at_letter(lexer);
     Word const word = read_word(lexer);
-    if (valid[SHARED_END] && !is_indented && !is_in(word, " end receive init migrate ") &&
+    if (valid[SHARED_END] && !is_indented && !is_in(word, " end receive migrate ") &&
         strncmp(word.text, " on_", 4) != 0) {
         return emit(lexer, SHARED_END);
     }
     if (valid[SIGNATURE_CONTINUES] && is_in(word, " do requires ensures with where ")) {
         return emit(lexer, SIGNATURE_CONTINUES);
     }
-    if (valid[ELSE_FOLLOWS] && is_in(word, " else ") && opens_else_branch(lexer)) {
-        return emit(lexer, ELSE_FOLLOWS);
-    }
     bool const continues = word.text[1] != ' ' ? is_word && is_in(word, " and or catch ")
                                                : punctuation_continues(lexer);
     return !continues && valid[LINE_END] && emit(lexer, LINE_END);
 }
 
-static bool scan_brace(TSLexer* lexer, bool const* valid, bool is_spaced)
+static bool scan_brace(TSLexer* lexer, bool const* valid)
 {
     advance(lexer);
     lexer->mark_end(lexer);
-    if (accept(lexer, '.')) {
-        if (accept(lexer, '.')) {
-            return valid[LITERAL_BRACE] ? emit(lexer, LITERAL_BRACE)
-                                        : valid[MAP_BRACE] && emit(lexer, MAP_BRACE);
-        }
-        // Only the literal `.{.x = 1}` begins like a directive.
-        read_word(lexer);
-        skip_any(lexer, " ");
-        return valid[LITERAL_BRACE] && at_any(lexer, "=") && emit(lexer, LITERAL_BRACE);
-    }
-    skip_to_code(lexer);
-    if (at_any(lexer, "|")) {
-        return valid[CLOSURE_BRACE] && !valid[BLOCK_BRACE] && emit(lexer, CLOSURE_BRACE);
-    }
     if (valid[LITERAL_BRACE]) {
-        bool const is_literal = !valid[BLOCK_BRACE] || key_follows(lexer);
-        return (is_literal || (!is_spaced && at_any(lexer, "}"))) && emit(lexer, LITERAL_BRACE);
+        return emit(lexer, LITERAL_BRACE);
     }
-    bool const is_map =
-        at_any(lexer, "}") || (accept(lexer, '.') ? at_any(lexer, ".") : key_follows(lexer));
-    return valid[MAP_BRACE] && is_map && emit(lexer, MAP_BRACE);
+    bool const is_directive = accept(lexer, '.') && at_letter(lexer);
+    return valid[MAP_BRACE] && !is_directive && emit(lexer, MAP_BRACE);
 }
 
 static bool scan_array_size(TSLexer* lexer)
@@ -349,8 +273,8 @@ static bool scan_array_size(TSLexer* lexer)
 
 static bool has_sequel(TSLexer* lexer, Sequel sequel, bool is_spaced)
 {
-    if (sequel == COLON || sequel == NO_COLON) {
-        return (accept(lexer, ':') && !at_any(lexer, "=")) == (sequel == COLON);
+    if (sequel == NO_COLON) {
+        return !at_any(lexer, ":");
     }
     if (sequel == STRING) {
         return at_any(lexer, "\"");
@@ -365,10 +289,10 @@ static bool has_sequel(TSLexer* lexer, Sequel sequel, bool is_spaced)
     }
     Word const next = read_word(lexer);
     bool const is_name = is_word && !is_in(next, infix_words);
-    bool const is_block = is_in(next, " do ") || (!is_word && at_any(lexer, "{"));
+    bool const is_block = is_in(next, " do ");
     if (sequel == NAME_AND_BODY) {
         skip_any(lexer, " \t\r\n");
-        return is_name && (at_any(lexer, "{[<") || is_in(read_word(lexer), " do "));
+        return is_name && at_any(lexer, "{[");
     }
     return (sequel != BLOCK && is_name) || (sequel != NAME && is_block) ||
            (sequel == OPERAND && is_in(next, " if "));
@@ -387,11 +311,8 @@ static bool scan_end(TSLexer* lexer, bool const* valid)
 static bool scan_word(TSLexer* lexer, bool const* valid, bool is_first)
 {
     Word const word = read_word(lexer);
-    if (valid[ON_SAME_LINE] && !is_first && is_in(word, " if do ")) {
+    if (valid[ON_SAME_LINE] && !is_first && is_in(word, " if ")) {
         return emit(lexer, ON_SAME_LINE);
-    }
-    if (valid[ELSE_FOLLOWS] && is_in(word, " else ") && opens_else_branch(lexer)) {
-        return emit(lexer, ELSE_FOLLOWS);
     }
     if (valid[LET_ELSE_FOLLOWS] && !is_first && is_in(word, " else ")) {
         return emit(lexer, LET_ELSE_FOLLOWS);
@@ -403,26 +324,10 @@ static bool scan_word(TSLexer* lexer, bool const* valid, bool is_first)
         has_sequel(lexer, NAME, true)) {
         return emit(lexer, LINE_END);
     }
-    if (valid[VALUE_AND_ELSE_FOLLOW] && !is_in(word, infix_words)) {
-        return word_follows(lexer, " else ", "\n{") && emit(lexer, VALUE_AND_ELSE_FOLLOW);
-    }
-    if (valid[ARGUMENT_FOLLOWS] && !is_first && !is_in(word, infix_words)) {
-        return emit(lexer, ARGUMENT_FOLLOWS);
-    }
-    if (valid[ERROR_NAME_FOLLOWS] && !is_in(word, " do return ")) {
-        bool const is_spaced = skip_any(lexer, " \t");
-        bool const has_block = accept(lexer, '{')
-                                   ? is_spaced && skip_to_code(lexer) && !key_follows(lexer)
-                                   : is_in(read_word(lexer), " do ");
-        return has_block && emit(lexer, ERROR_NAME_FOLLOWS);
-    }
     lexer->mark_end(lexer);
     bool const is_spaced = skip_any(lexer, " \t");
     if (valid[KEY] && accept(lexer, ':')) {
         return !at_any(lexer, ":=") && emit(lexer, KEY);
-    }
-    if (is_in(word, " do ")) {
-        return valid[TRAILING_DO] && !valid[DO] && emit(lexer, TRAILING_DO);
     }
     if (is_in(word, " end ")) {
         return scan_end(lexer, valid);
@@ -447,10 +352,9 @@ bool tree_sitter_janus_external_scanner_scan(void* state, TSLexer* lexer, bool c
     }
     // An empty token ends here, before any white space.
     lexer->mark_end(lexer);
-    bool const may_end_line = valid[LINE_END] || valid[ELSE_FOLLOWS] || valid[SIGNATURE_CONTINUES];
-    bool is_spaced = false;
+    bool const may_end_line = valid[LINE_END] || valid[SIGNATURE_CONTINUES];
     bool is_first = false;
-    for (; at_any(lexer, " \t\r\n"); is_spaced = true) {
+    while (at_any(lexer, " \t\r\n")) {
         is_first = is_first || lexer->lookahead == '\n';
         lexer->advance(lexer, true);
     }
@@ -464,19 +368,16 @@ bool tree_sitter_janus_external_scanner_scan(void* state, TSLexer* lexer, bool c
         return emit(lexer, LINE_END);
     }
     if (valid[LINE_END] && accept(lexer, '|')) {
-        return arm_follows(lexer, 0) && emit(lexer, LINE_END);
-    }
-    if (valid[PATTERNS_FOLLOW]) {
-        return word_follows(lexer, " in ", "\n") && emit(lexer, PATTERNS_FOLLOW);
+        return arm_follows(lexer) && emit(lexer, LINE_END);
     }
     if (valid[ARMS_FOLLOW]) {
-        return (at_any(lexer, "|@") || arm_follows(lexer, 0)) && emit(lexer, ARMS_FOLLOW);
+        return at_any(lexer, "|@") && emit(lexer, ARMS_FOLLOW);
     }
     if (at_letter(lexer)) {
         return scan_word(lexer, valid, is_first);
     }
     if (at_any(lexer, "{")) {
-        return scan_brace(lexer, valid, is_spaced);
+        return scan_brace(lexer, valid);
     }
     if (valid[ARRAY_SIZE] && at_any(lexer, "[")) {
         return scan_array_size(lexer);
@@ -484,17 +385,10 @@ bool tree_sitter_janus_external_scanner_scan(void* state, TSLexer* lexer, bool c
     if (valid[ARGUMENT_COMMA] && accept(lexer, ',')) {
         lexer->mark_end(lexer);
         skip_to_code(lexer);
-        bool const ends_arm =
-            at_any(lexer, "|}") || is_in(read_word(lexer), " end ") || arm_follows(lexer, 0);
-        return !ends_arm && emit(lexer, ARGUMENT_COMMA);
+        return is_in(read_word(lexer), " node ") && at_any(lexer, ":") &&
+               emit(lexer, ARGUMENT_COMMA);
     }
-    if (is_first || !(at_digit(lexer) || at_any(lexer, "\"'$"))) {
-        return false;
-    }
-    if (valid[VALUE_AND_ELSE_FOLLOW]) {
-        return word_follows(lexer, " else ", "\n{") && emit(lexer, VALUE_AND_ELSE_FOLLOW);
-    }
-    return valid[ARGUMENT_FOLLOWS] && emit(lexer, ARGUMENT_FOLLOWS);
+    return false;
 }
 
 void* tree_sitter_janus_external_scanner_create(void)
