@@ -454,7 +454,7 @@ constexpr Explanation explanations[] = {
      "end\n"},
     {Code::W0002,
      "Nothing from this import is used. This warning is off unless -WW0002 enables it.", ""},
-    {Code::W0004, "This syntax is still accepted, but it is deprecated.", ""},
+    {Code::W0004, "A literal names a struct that is not declared. Add the declaration.", ""},
     {Code::W0006,
      "The protocol has variants that no arm of `receive` handles. Such messages become dead\n"
      "letters, and an ask fails with `Unhandled`. With --strict-receive this is an error.",

@@ -27,7 +27,7 @@ bool may_have_tests(std::string const& file)
     diagnostics::Diagnostics problems;
     syntax::Lexed const lexed = syntax::lex({0, file, "", std::move(*text)}, problems);
     auto const begins_test = [](TokenKind word, TokenKind title) {
-        return (word == TokenKind::word_test || word == TokenKind::word_spec) && is_string(title);
+        return word == TokenKind::word_test && is_string(title);
     };
     return !lexed.readable || problems.has_errors() ||
            std::ranges::adjacent_find(lexed.list.kinds, begins_test) != lexed.list.kinds.end();

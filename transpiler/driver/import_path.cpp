@@ -14,12 +14,6 @@ std::string import_text(ast::Import const& import)
         }
         text += part.text;
     }
-    if (text.empty()) {
-        text = import.text;
-    }
-    if (text.ends_with(".jan")) {
-        text.resize(text.size() - 4);
-    }
     return text;
 }
 

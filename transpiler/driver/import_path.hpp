@@ -8,7 +8,7 @@
 
 namespace janus::driver {
 
-/// Returns the path of an import with slashes and without `.jan`, such as `chat/room`.
+/// Returns the path of an import with slashes, such as `chat/room`.
 [[nodiscard]] std::string import_text(ast::Import const& import);
 
 /// Returns the path without `.`, inner `..` and a final slash.

@@ -475,10 +475,7 @@ private:
             problem.note("the standard library has no such module");
             if (!near.empty()) {
                 problem.suggest(fmt::format("did you mean `{}`?", near));
-                if (!import.path.empty() && import.text.empty()) {
-                    problem.edits = {
-                        {join(import.path.front().span, import.path.back().span), near}};
-                }
+                problem.edits = {{join(import.path.front().span, import.path.back().span), near}};
             }
         } else if (Package const* const package = package_of_module(options_.packages, wanted)) {
             if (visible_package(importer, package->name)) {

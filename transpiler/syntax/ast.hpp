@@ -36,11 +36,9 @@ inline constexpr std::string_view missing_name = "<missing>";
 
 using Path = List<Name>;
 
-/// `do … end` or `{ … }`. `brace` is kept for the formatter.
 struct Block {
     Span span;
     List<Stmt*> statements;
-    bool brace = false;
 };
 
 template <class T, class Base> T const& as(Base const& node)
@@ -56,8 +54,8 @@ template <class T, class Base> T const* get_if(Base const* node)
 
 enum class TypeKind : std::uint8_t {
     named,     // a.b[T, U]
-    optional,  // ?T, T?
-    result,    // T ! E, !T or E!T; the sides are kept as written
+    optional,  // ?T
+    result,    // T ! E or !T
     list,      // [T]
     array,     // [N]T
     slice,     // []T
@@ -67,7 +65,7 @@ enum class TypeKind : std::uint8_t {
     dyn,       // &dyn Trait
     pointer,   // *T and other :sovereign forms; parsed only to be rejected
     one_of,    // A | B
-    structure, // { a: T } or struct { … }
+    structure, // { a: T }
     error,     // a syntax error that was already reported
 };
 
@@ -80,7 +78,6 @@ struct NamedType : Type {
     static constexpr TypeKind this_kind = TypeKind::named;
     Path path;
     List<Type*> arguments;
-    bool angle_brackets = false; // written as Name<T>, which causes W0004
 };
 /// A type with one inner type. Its kind is optional, list, slice, reference or pointer.
 struct WrappedType : Type {
@@ -121,7 +118,7 @@ struct DynType : Type {
 // -- Patterns
 
 enum class PatternKind : std::uint8_t {
-    wildcard, // _ and else
+    wildcard, // _
     path, // a name (binding or variant: semantics decides), a.b, .Variant, with or without payload
     binding_at, // name @ pattern
     literal,
@@ -219,7 +216,6 @@ enum class ExprKind : std::uint8_t {
     binary,
     range,
     pipe,
-    try_,
     propagate,
     unwrap,
     deref,
@@ -241,9 +237,7 @@ enum class ExprKind : std::uint8_t {
     paren,
     enum_literal,
     struct_literal,
-    anonymous_literal,
     table,
-    slice_literal,
     at_call,
     operator_reference,
     return_,
@@ -311,13 +305,12 @@ struct TupleIndex : Expr {
     std::uint32_t index = 0;
     bool optional = false; // ?.
 };
-/// An index argument: an expression `[a]`, a slice `[a:b]`, or a type such as `[?T]`.
+/// An index argument: an expression `[a]`, a slice `[a:b:step]`, or a type such as `[?T]`.
 struct IndexArgument {
     Expr* value = nullptr;
     Type* type = nullptr;
-    bool slice = false;
     Expr* slice_end = nullptr;
-    Expr* slice_step = nullptr;
+    Expr* slice_step = nullptr; // set for every slice
 };
 /// Indexing or generic instantiation. Semantic analysis decides which, depending on `base`.
 struct Index : Expr {
@@ -336,8 +329,7 @@ struct Call : Expr {
     static constexpr ExprKind this_kind = ExprKind::call;
     Expr* callee = nullptr;
     List<Argument> arguments;
-    bool command = false;  // print "x", y; also `send a, m`
-    bool trailing = false; // the last argument was written as a block after the call
+    bool contract = false; // a statement such as `requires n > 0`
 };
 
 enum class UnaryOp : std::uint8_t { minus, not_, bit_not, reference, reference_mut };
@@ -387,7 +379,7 @@ struct Pipe : Expr {
     Expr* left = nullptr;
     Expr* right = nullptr;
 };
-/// An expression of kind try_, propagate (`e?`), unwrap (`e.?`), deref (`e.*`), await, comptime or
+/// An expression of kind propagate (`e?`), unwrap (`e.?`), deref (`e.*`), await, comptime or
 /// paren. Each has one operand.
 struct Wrapped : Expr {
     Expr* operand = nullptr;
@@ -400,14 +392,12 @@ inline Expr const* without_parentheses(Expr const* expression)
     }
     return expression;
 }
-enum class CatchForm : std::uint8_t { value, block, or_do };
 struct Catch : Expr {
     static constexpr ExprKind this_kind = ExprKind::catch_;
     Expr* operand = nullptr;
-    CatchForm form{};
     Name binding;          // may be empty or "_"
-    Expr* value = nullptr; // set for CatchForm::value
-    Block* body = nullptr; // set for the other forms
+    Expr* value = nullptr; // the fallback; null if there is a `body`
+    Block* body = nullptr;
 };
 struct WithContext : Expr {
     static constexpr ExprKind this_kind = ExprKind::with_context;
@@ -420,11 +410,10 @@ struct Cast : Expr {
     Expr* operand = nullptr;
     Type* type = nullptr;
 };
-/// `spawn f(x)`, `spawn X, a, b`, `spawn X(a), node: n`, `spawn do … end`, `async f(x)`.
+/// `spawn f(x)`, `spawn X(a), node: n`, `spawn do … end`, `async f(x)`.
 struct Spawn : Expr {
     static constexpr ExprKind this_kind = ExprKind::spawn;
     Expr* target = nullptr;
-    List<Expr*> more;
     List<Argument> options; // each has a name and a value
     Block* body = nullptr;
     bool async = false; // written `async`, not `spawn`
@@ -455,14 +444,12 @@ struct Condition {
     Pattern* pattern = nullptr;
     Expr* value = nullptr;
 };
-/// `otherwise` is null, another If, or a BlockExpr. The flat forms hold their branch as a
-/// one-statement block.
+/// `otherwise` is null, another If, or a BlockExpr.
 struct If : Expr {
     static constexpr ExprKind this_kind = ExprKind::if_;
     Condition condition;
     Block* then = nullptr;
     Expr* otherwise = nullptr;
-    bool flat = false; // no block: `if (c) return x`, `if c a else b`
 };
 struct MatchArm {
     Span span;
@@ -475,7 +462,6 @@ struct Match : Expr {
     static constexpr ExprKind this_kind = ExprKind::match;
     Expr* value = nullptr;
     List<MatchArm> arms;
-    bool brace = false;
     bool incomplete = false; // an arm was dropped because of a syntax error
 };
 struct BlockExpr : Expr {
@@ -486,19 +472,17 @@ struct ClosureParameter {
     Pattern* pattern = nullptr;
     Type* type = nullptr;
 };
-/// `|x| e`, `{ |x| … }`, `do |x| … end`, `func(x: T) -> R do … end`.
+/// `|x| e` or `func(x: T) -> R do … end`.
 struct Closure : Expr {
     static constexpr ExprKind this_kind = ExprKind::closure;
     List<ClosureParameter> parameters;
     Type* result = nullptr;
     Block* body = nullptr;
     bool expression = false; // the body is one expression
-    bool func_form = false;
 };
-/// An expression of kind array, tuple or slice_literal. Only a slice_literal has `type`.
+/// An expression of kind array or tuple.
 struct Many : Expr {
     List<Expr*> elements;
-    Type* type = nullptr;
 };
 struct ArrayRepeat : Expr {
     static constexpr ExprKind this_kind = ExprKind::array_repeat;
@@ -511,8 +495,7 @@ struct FieldInit {
     Expr* value = nullptr;
     bool spread = false;
 };
-/// An expression of kind struct_literal, enum_literal (`.Variant`, whose path has one name) or
-/// anonymous_literal (`.{ … }`).
+/// An expression of kind struct_literal or enum_literal (`.Variant`, whose path has one name).
 struct Literal : Expr {
     Path path;
     List<Type*> type_arguments;
@@ -545,7 +528,7 @@ struct Jump : Expr {
 
 // -- Statements
 
-/// `@name(args)`. A `{.directive.}` is represented as an annotation named `directive`.
+/// `@name(args)`.
 struct Annotation {
     Name name;
     List<Argument> arguments;
@@ -587,16 +570,15 @@ struct Let : Stmt {
     Expr* value = nullptr;
     Block* otherwise = nullptr; // after `else`; a single statement is a block of one
     bool constant = false;      // const
-    bool mutable_ = false;      // var (a, b) = …
-    bool walrus = false;        // name := e
-    bool visible = false;       // pub, export
+    bool mutable_ = false;      // var (a, b) := …
+    bool visible = false;       // pub
 };
 struct Var : Stmt {
     static constexpr StmtKind this_kind = StmtKind::var;
     Name name;
     Type* type = nullptr;
     Expr* value = nullptr; // null: zero value
-    bool visible = false;  // pub, export
+    bool visible = false;  // pub
 };
 struct Assign : Stmt {
     static constexpr StmtKind this_kind = StmtKind::assign;
@@ -628,7 +610,6 @@ struct For : Stmt {
     List<Pattern*> patterns;
     Expr* iterable = nullptr;
     Block* body = nullptr;
-    bool block_parameter = false; // for xs do |x| … end
 };
 struct Using : Stmt {
     static constexpr StmtKind this_kind = StmtKind::using_;
@@ -662,7 +643,6 @@ struct ReceiveArm {
     Expr* guard = nullptr;
     Block* body = nullptr;
     bool expression = false;
-    bool bar = false; // written with a leading `|`
 };
 struct After {
     Span span;
@@ -714,7 +694,7 @@ struct Decl {
     Span span;
     Name name;
     List<Annotation> annotations;
-    bool visible = false; // pub, export
+    bool visible = false; // pub
 };
 struct GenericParameter {
     Name name;
@@ -745,7 +725,6 @@ struct Function : Decl {
     List<GenericParameter> generics;
     List<Parameter> parameters;
     Type* result = nullptr; // null: no arrow
-    bool arrow = false;     // true for `-> T`, false for `!T` without an arrow
     Name context;           // with ctx
     Expr* context_where = nullptr;
     List<Bound> bounds;
@@ -785,7 +764,7 @@ struct Variant {
     List<Field> fields;
     Expr* value = nullptr; // Mid = 5
 };
-enum class VariantsKind : std::uint8_t { enumeration, flags, union_, message, error };
+enum class VariantsKind : std::uint8_t { enumeration, flags, message, error };
 struct Variants : Decl {
     static constexpr DeclKind this_kind = DeclKind::variants;
     VariantsKind variants_kind{};
@@ -805,8 +784,7 @@ struct Impl : Decl {
     Type* type = nullptr;
     List<Function*> methods;
 };
-/// `type A = T` or `type A = unique T`. The forms `type A = struct { … }` and `type A = enum { … }`
-/// are represented as Struct and Variants instead.
+/// `type A = T` or `type A = unique T`.
 struct Alias : Decl {
     static constexpr DeclKind this_kind = DeclKind::alias;
     List<GenericParameter> generics;
@@ -814,7 +792,6 @@ struct Alias : Decl {
     Type* type = nullptr;
 };
 enum class HookKind : std::uint8_t {
-    init,
     on_start,
     on_stop,
     on_crash,
@@ -834,8 +811,6 @@ enum class HookKind : std::uint8_t {
 inline std::string_view to_string(HookKind kind)
 {
     switch (kind) {
-    case HookKind::init:
-        return "init";
     case HookKind::on_start:
         return "on_start";
     case HookKind::on_stop:
@@ -909,7 +884,6 @@ struct Actor : Decl {
     List<Clause> clauses;
     List<ActorMember> members;
     bool shared_end = false; // the `end` of its `receive` also closes the actor
-    bool brace = false;
 };
 struct Option {
     Span span;
@@ -923,7 +897,6 @@ struct Child {
     List<Argument> arguments;
     bool has_arguments = false;
     List<Option> options;
-    bool rfc_form = false; // child(T, [args]): `arguments` holds the elements
 };
 /// One member in source order. Exactly one pointer is set.
 struct SupervisorMember {
@@ -952,16 +925,15 @@ struct Namespace : Decl {
 
 struct ProfileDirective {
     Span span;
-    std::string_view profile; // "cluster", "cluster!"; other directives are kept in `extra`
-    List<Annotation> extra;
+    std::string_view profile; // "cluster" or "cluster!"
 };
-/// `import a.b as c`, `import a/b`, `use a.{b, c}`, `use cpp "x.hpp"`, `graft x = zig "…"`.
+/// `import a.b as c`, `use a.{b, c}`, `use cpp "x.hpp"`, `graft x = zig "…"`.
 struct Import {
     enum class Kind : std::uint8_t { import, use, use_foreign, graft };
     Span span;
     Kind kind{};
-    Path path;                 // dotted, or the parts of a string path split at `/`
-    std::string_view text;     // the string of `use cpp "…"`, or a string path as written
+    Path path;                 // empty for foreign code
+    std::string_view text;     // the string of `use cpp "…"`
     std::string_view language; // cpp, zig
     List<Name> names;          // use a.{b, c}
     Name alias;
@@ -972,7 +944,7 @@ struct Item {
     ItemKind kind{};
     Span span;
     ProfileDirective* profile = nullptr;
-    Path module; // module a.b, package a
+    Path module; // module a.b
     Import* import = nullptr;
     Stmt* statement = nullptr;
 };

@@ -10,9 +10,9 @@ namespace {
 bool owns_only_names(NodeView node)
 {
     using enum NodeKind;
-    return node.is(name, name_expression, member, enum_literal, struct_literal, function_name,
-                   command_name, path, type_named, pattern_path, pattern_bits, label,
-                   generic_parameter, type_parameter);
+    return node.is(name, name_expression, member, enum_literal, struct_literal, function_name, path,
+                   type_named, pattern_path, pattern_bits, label, generic_parameter,
+                   type_parameter);
 }
 
 /// Calls `visit` for each token that the record owns.

@@ -28,7 +28,6 @@ bool is_entry(NodeKind kind)
     switch (kind) {
     case K::let_statement:
     case K::var_statement:
-    case K::walrus_statement:
     case K::defer_statement:
     case K::while_statement:
     case K::for_statement:
@@ -55,9 +54,9 @@ bool is_entry(NodeKind kind)
 
 bool holds_entries(NodeKind kind)
 {
-    return kind == K::block || kind == K::closure || kind == K::match_expression ||
-           kind == K::select_expression || kind == K::receive || kind == K::actor ||
-           kind == K::impl || kind == K::trait || kind == K::structure;
+    return kind == K::block || kind == K::match_expression || kind == K::select_expression ||
+           kind == K::receive || kind == K::actor || kind == K::impl || kind == K::trait ||
+           kind == K::structure;
 }
 
 /// Returns whether a line that starts with this token reads like the rest of an expression,
@@ -278,8 +277,8 @@ private:
         if (owner.first() + 1 == token) { // as in a line that starts with `and`, `|>` or `.map(f)`
             return kind == T::minus || (kind == T::dot && list_.kinds[token + 2] != T::paren_open);
         }
-        bool const begins_branch = opens_block(kind) || kind == T::word_then ||
-                                   kind == T::keyword_else || owner.is(K::else_if);
+        bool const begins_branch =
+            opens_block(kind) || kind == T::keyword_else || owner.is(K::else_if);
         return owner.is(K::binary_operator) || !(begins_branch || kind == T::comma);
     }
 

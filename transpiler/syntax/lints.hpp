@@ -35,8 +35,4 @@ private:
 void warn_of_misleading_operators(std::span<Node const> nodes, TokenList const& list,
                                   source::SourceFile const& file, diagnostics::Diagnostics& sink);
 
-/// Returns the name of the length with which an expression ends, as in `xs.len`, or `no_token`.
-[[nodiscard]] std::uint32_t length_at_end(NodeView expression, TokenList const& list,
-                                          source::SourceFile const& file);
-
 } // namespace janus::syntax

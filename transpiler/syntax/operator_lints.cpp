@@ -13,6 +13,22 @@ using T = TokenKind;
 
 namespace {
 
+/// Returns the name of the length with which an expression ends, as in `xs.len`, or `no_token`.
+std::uint32_t length_at_end(NodeView expression, TokenList const& list,
+                            source::SourceFile const& file)
+{
+    std::uint32_t last = expression.last() - 1;
+    if (last > 1 && list.kinds[last] == T::paren_close && list.kinds[last - 1] == T::paren_open) {
+        last -= 2;
+    }
+    std::string_view const name =
+        file.text({file.id(), list.tokens[last].begin, list.tokens[last].end});
+    bool const is_called = last + 1 != expression.last();
+    bool const is_length = name == "len" || name == "length" ||
+                           (is_called && (name == "count" || name == "char_count"));
+    return is_length && last > 1 && list.kinds[last - 1] == T::dot ? last : no_token;
+}
+
 struct OperatorCheck {
     TokenList const& list;
     source::SourceFile const& file;
@@ -95,21 +111,6 @@ struct OperatorCheck {
 };
 
 } // namespace
-
-std::uint32_t length_at_end(NodeView expression, TokenList const& list,
-                            source::SourceFile const& file)
-{
-    std::uint32_t last = expression.last() - 1;
-    if (last > 1 && list.kinds[last] == T::paren_close && list.kinds[last - 1] == T::paren_open) {
-        last -= 2;
-    }
-    std::string_view const name =
-        file.text({file.id(), list.tokens[last].begin, list.tokens[last].end});
-    bool const is_called = last + 1 != expression.last();
-    bool const is_length = name == "len" || name == "length" ||
-                           (is_called && (name == "count" || name == "char_count"));
-    return is_length && last > 1 && list.kinds[last - 1] == T::dot ? last : no_token;
-}
 
 void warn_of_misleading_operators(std::span<Node const> nodes, TokenList const& list,
                                   source::SourceFile const& file, diagnostics::Diagnostics& sink)

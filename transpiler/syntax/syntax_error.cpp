@@ -1,7 +1,9 @@
 #include "syntax/syntax_error.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -19,6 +21,85 @@ using diagnostics::insert_before;
 using T = TokenKind;
 
 namespace {
+
+// -- Likely guesses
+
+/// A token that users tend to write in the place of another, with the advice for it.
+struct Guess {
+    std::string_view expected; // the start of what the grammar expected there
+    std::array<T, 3> tokens;   // the previous, the unexpected and the next token
+    std::string_view help;
+    std::string_view replacement = {};
+};
+constexpr T any = T::end_of_file;
+
+constexpr auto guesses = std::to_array<Guess>({
+    {"`:=`", {any, T::equal, any}, "a `var` is declared with `:=`", ":="},
+    {"`=`", {any, T::walrus, any}, "write `=`, because `:=` is only for a `var`", "="},
+    {"`do`", {any, T::walrus, any}, "write `=`, because `:=` is only for a `var`", "="},
+    {"`=`", {T::word_mut, T::identifier, any}, "write `var name := …` instead of `let mut`"},
+    {"the end", {T::identifier, T::walrus, any}, "write `let name = …` or `var name := …`"},
+    {"a type", {any, T::keyword_func, any}, "the type of a function begins with `fn`", "fn"},
+    {"a type", {T::equal, T::keyword_struct, any}, "write `struct Name { … }`"},
+    {"a type", {T::equal, T::keyword_enum, any}, "write `enum Name { … }`"},
+    {"", {T::identifier, T::question, any}, "an optional type is written `?T`"},
+    {"", {T::square_close, T::question, any}, "an optional type is written `?T`"},
+    {"", {T::identifier, T::less, T::identifier}, "write type arguments as `Name[T]`"},
+    {"", {T::identifier, T::paren_open, T::identifier}, "write type arguments as `Name[T]`"},
+    {"", {any, T::colon_colon, T::identifier}, "write `.`", "."},
+    {"`do` and the body", {T::paren_close, T::exclamation, any}, "write `->` before the type"},
+    {"`do` and the body", {T::paren_close, T::identifier, any}, "write `->` before the type"},
+    {"`in`", {any, T::keyword_do, any}, "write `for x in xs do`"},
+    {"", {any, T::brace_open, T::bar}, "write a closure as `|x| …`, as in `xs.map(|x| x + 1)`"},
+    {"", {any, T::keyword_do, T::bar}, "write a closure as `|x| do … end`, inside the `(…)`"},
+    {"an expression", {T::bar, T::newline, any}, "write `|x| do` or `catch |e| do`"},
+    {"`do`", {any, T::brace_open, any}, "a block is written `do … end`"},
+    {"`do`", {any, T::fat_arrow, any}, "a block is written `do … end`"},
+    {"`{`", {any, T::keyword_do, any}, "the body of a type is written `{ … }`"},
+    {"", {T::keyword_else, T::keyword_do, any}, "remove `do`, because `else` needs none"},
+    {"`|` and", {any, T::word_case, any}, "an arm begins with `|`", "|"},
+    {"`|` and", {any, T::comma, T::newline}, "remove it; `,` only separates arms on one line"},
+    {"`=>`", {any, T::arrow, any}, "write `=>`", "=>"},
+    {"`=>`", {any, T::keyword_if, any}, "a guard begins with `when`", "when"},
+    {"a pattern", {T::bar, T::keyword_else, any}, "the pattern for any value is `_`", "_"},
+    {"`}`", {T::identifier, T::equal, any}, "write `field: value`", ":"},
+    {"", {any, T::dot, T::brace_open}, "write `{ field: value }`, without the dot"},
+    {"`}`",
+     {T::brace_open, T::dot, any},
+     "write an annotation as `@name`; the only pragma is `{.profile: core.}`"},
+    {"`}`", {T::brace_open, any, any}, "a block is `do … end`, and a map `{ key: value }`"},
+    {"the end", {T::square_close, T::identifier, T::brace_open}, "a list is written `[1, 2]`"},
+    {"the end", {T::word_profile, T::colon, any}, "write `{.profile: core.}`"},
+    {"`,` or `]`", {any, T::colon, any}, "a part of a list is written `xs[a..<b]`"},
+    {"`,`, a new line", {any, T::colon, any}, "a payload is written `Variant(Type)`"},
+    {"a module name", {any, T::string, any}, "write `import folder.file`"},
+});
+
+/// Returns the guess that explains a syntax error, or null, and its token. An error at an opening
+/// bracket may be caused by a type inside it, because the rules for types backtrack.
+std::pair<Guess const*, std::uint32_t> find_guess(SyntaxError const& error, TokenList const& list)
+{
+    std::uint32_t const partner = list.tokens[error.token].partner;
+    bool const is_in_type =
+        partner != no_token && partner > error.token && list.kinds[error.token] != T::brace_open &&
+        (error.code == Code::P0005 || list.kinds[error.token] == T::square_open);
+    for (auto at = std::max(error.token, 1U);
+         at <= (is_in_type ? partner : error.token) && at + 1 < list.size(); ++at) {
+        std::string_view const expected = at == error.token ? error.expected : "a type";
+        bool const follows_brace =
+            at > 1 && list.first_on_line(at) && list.kinds[at - 2] == T::brace_open;
+        std::array const tokens{follows_brace ? T::brace_open : list.kinds[at - 1], list.kinds[at],
+                                list.kinds[at + 1]};
+        for (Guess const& guess : guesses) {
+            auto const fits = [](T wanted, T found) { return wanted == any || wanted == found; };
+            if (expected.starts_with(guess.expected) &&
+                std::ranges::equal(guess.tokens, tokens, fits)) {
+                return {&guess, at};
+            }
+        }
+    }
+    return {};
+}
 
 // -- The syntax of other languages
 
@@ -58,6 +139,12 @@ public:
             return not_janus(sign, last, is_minus ? "write `-= 1`" : "write `+= 1`")
                 .fix({{span(sign, last), is_minus ? " -= 1" : " += 1"}});
         }
+        if (bool const follows_value =
+                at_ > 0 && (is_name(kind(at_ - 1)) || kind(at_ - 1) == T::paren_close ||
+                            kind(at_ - 1) == T::square_close);
+            kind(at_) == T::exclamation && !follows_value) {
+            return not_janus(at_, at_, "write `not`", "not ");
+        }
         // `println!(…)`
         if (touches(at_, T::exclamation) && is_name(kind(at_ - 1)) &&
             kind(at_ + 1) == T::paren_open) {
@@ -65,11 +152,7 @@ public:
                              text(at_ - 1, at_ - 1));
         }
         // `for (int i = 0; …)`
-        bool const has_c_header =
-            kind(at_) == T::semicolon || kind(at_) == T::keyword_var ||
-            kind(at_) == T::keyword_let || kind(at_) == T::walrus ||
-            (kind(line() + 1) == T::paren_open && is_name(kind(at_)) && is_name(kind(at_ - 1)));
-        if (has_c_header && kind(line()) == T::keyword_for) {
+        if (kind(line()) == T::keyword_for && on_line(T::semicolon) && !follows(T::keyword_in)) {
             return Diagnostic(Code::P0018, span(line(), line()),
                               "`for` iterates over ranges and collections")
                 .suggest("write `for i in 0..<n do` or `while … do`");
@@ -178,17 +261,6 @@ private:
         return follows_question && on_line(T::colon) ? at_ - 1 : 0;
     }
 
-    /// Returns the `try` of `try:` or of `try {` at the end of a line, or 0 if there is none.
-    [[nodiscard]] std::uint32_t foreign_try() const
-    {
-        if (at_ > 0 && kind(at_) == T::colon && kind(at_ - 1) == T::keyword_try) {
-            return at_ - 1;
-        }
-        bool const braces = at_ > 2 && list_.first_on_line(at_) && kind(at_ - 2) == T::brace_open &&
-                            kind(at_ - 3) == T::keyword_try;
-        return braces ? at_ - 3 : 0;
-    }
-
     /// Recognises foreign statements and declarations, such as `unless x do`, `until x do`,
     /// `try { … } catch (e) { … }`, `match x with` and `public func f()`.
     [[nodiscard]] std::optional<Diagnostic> foreign_block() const
@@ -199,16 +271,16 @@ private:
             return Diagnostic(Code::P0018, span(at_, at_), "`unless` can only follow a statement")
                 .suggest("write `if not … do`, or `println(x) unless x > 4`");
         }
-        if (word == "until" && kind(at_) == T::keyword_do) {
+        if (word == "until" && on_line(T::keyword_do)) {
             return not_janus(first, first, "write `while not … do`");
         }
-        if (word == "case" && kind(at_) == T::keyword_do) {
+        if (word == "case" && on_line(T::keyword_do)) {
             return not_janus(first, first, "write `match`", "match");
         }
         if (word == "cond" && kind(at_) == T::keyword_do) {
             return not_janus(first, first, "write `if … do … else if … do … end`");
         }
-        if (word == "defmodule" && kind(at_) == T::keyword_do) {
+        if (word == "defmodule" && on_line(T::keyword_do)) {
             return not_janus(first, first,
                              "every file is already a module; remove `defmodule` and its `end`");
         }
@@ -222,10 +294,15 @@ private:
             return Diagnostic(Code::P0018, span(at_, at_), "only a pattern can have an `else`")
                 .suggest("write `Some(value)` for the name, or `?? return` for the `else`");
         }
-        if (auto const word_try = foreign_try(); word_try != 0) {
-            return not_janus(word_try, word_try + 1,
-                             "write `call() catch |error| do … end`, or `call()?` to pass the "
-                             "error on");
+        if (kind(at_) == T::keyword_try) {
+            return not_janus(at_, at_,
+                             "write `call()?` to pass the error on, or `call() catch |error| do … "
+                             "end`");
+        }
+        if (kind(at_) == T::keyword_do && at_ > 1 && kind(at_ - 2) == T::keyword_catch) {
+            std::string const name = fmt::format("|{}|", text(at_ - 1, at_ - 1));
+            return not_janus(at_ - 2, at_ - 1, fmt::format("write `catch {}`", name))
+                .fix({{span(at_ - 1, at_ - 1), name}});
         }
         if (at_ > 0 && kind(first) == T::keyword_match && kind(at_ - 1) == T::keyword_with) {
             return not_janus(at_ - 1, at_ - 1, "write `do`", "do");
@@ -244,11 +321,11 @@ private:
             return not_janus(at_, at_,
                              "Janus has no inheritance; write `impl Trait for Type { … }`");
         }
-        if (kind(at_) == T::keyword_else && at_ == first && at_ > 1 &&
-            kind(at_ - 2) == T::keyword_end) {
-            source::Span end = span(at_ - 2, at_ - 2);
-            end.begin = list_.first_on_line(at_ - 2) ? end.begin : list_.tokens[at_ - 3].end;
-            return Diagnostic(Code::P0001, span(at_ - 2, at_ - 2), "this `end` closes the `if`")
+        if (auto const last = at_ - (at_ == first ? 2 : 1);
+            kind(at_) == T::keyword_else && kind(last) == T::keyword_end) {
+            source::Span end = span(last, last);
+            end.begin = list_.first_on_line(last) ? end.begin : list_.tokens[last - 1].end;
+            return Diagnostic(Code::P0001, span(last, last), "this `end` closes the `if`")
                 .suggest("remove it, because `else` comes before the `end`")
                 .fix({{end, ""}}, "remove this `end`")
                 .at(span(at_, at_), "`else` has no `if`");
@@ -258,12 +335,12 @@ private:
         }
         // `int add(int a)`; a call has one name before its parenthesis.
         if (is_name(kind(first)) && is_name(kind(first + 1)) && kind(first + 2) == T::paren_open &&
-            error_.code == Code::P0001) {
+            on_line(T::brace_open)) {
             return not_janus(
                 first, first + 1,
                 fmt::format("write `func {}(x: i64) -> i64 do`", text(first + 1, first + 1)));
         }
-        if (word == "def" && kind(at_) == T::colon) {
+        if (word == "def") {
             return not_janus(first, first, "write `func name(x: Type) do … end`", "func");
         }
         if (word == "public" || word == "private" || word == "protected" || word == "static") {
@@ -278,8 +355,11 @@ private:
         if (at_ == 0) {
             return std::nullopt;
         }
-        if (error_.expected == std::string_view("a `receive` arm") && kind(at_) == T::fat_arrow) {
-            return not_janus(at_, at_, "put each arm on a line of its own, or a `,` between them");
+        if (std::string_view(error_.expected).starts_with("`|` and")) {
+            return kind(at_) != T::fat_arrow
+                       ? std::nullopt
+                       : std::optional(not_janus(
+                             at_, at_, "put each arm on a line of its own, or a `,` between them"));
         }
         bool const sends = kind(at_) == T::exclamation || kind(at_) == T::back_arrow;
         if (sends && (kind(at_ + 1) == T::dot || is_name(kind(at_ + 1)))) {
@@ -300,8 +380,8 @@ private:
         if (kind(at_) == T::exclamation && kind(at_ + 1) == T::square_open) {
             return not_janus(at_ - 1, at_, "a list is written `[1, 2, 3]`");
         }
-        if (kind(at_) == T::equal && at_ == line() + 2 && is_name(kind(at_ - 1)) &&
-            is_name(kind(at_ - 2))) {
+        if (at_ == line() + 1 && is_name(kind(at_ - 1)) && is_name(kind(at_)) &&
+            kind(at_ + 1) == T::equal) {
             return without_let();
         }
         if (kind(at_) == T::comma && at_ == line() + 1 && is_name(kind(at_ - 1))) {
@@ -334,8 +414,8 @@ private:
         }
         bool const arrow = kind(at_) == T::fat_arrow &&
                            (kind(at_ - 1) == T::paren_close || is_name(kind(at_ - 1)));
-        bool const closure =
-            kind(at_) == T::keyword_fn && (error_.code == Code::P0002 || kind(at_ + 1) == T::arrow);
+        bool const closure = kind(at_) == T::keyword_fn &&
+                             (kind(at_ + 1) == T::paren_open || kind(at_ + 1) == T::arrow);
         if (arrow || closure) {
             return foreign_closure();
         }
@@ -358,12 +438,12 @@ private:
     /// Reports `i64 n = 1` and `auto n = 1`.
     [[nodiscard]] Diagnostic without_let() const
     {
-        std::string const type = text(at_ - 2, at_ - 2);
-        std::string const head = fmt::format("let {}{}", text(at_ - 1, at_ - 1),
+        std::string const type = text(at_ - 1, at_ - 1);
+        std::string const head = fmt::format("let {}{}", text(at_, at_),
                                              type == "auto" ? "" : fmt::format(": {}", type));
-        return Diagnostic(Code::P0018, span(at_ - 2, at_ - 1), "a variable needs `let` or `var`")
+        return Diagnostic(Code::P0018, span(at_ - 1, at_), "a variable needs `let` or `var`")
             .suggest(fmt::format("write `{} = …`", head))
-            .fix({{span(at_ - 2, at_ - 1), head}});
+            .fix({{span(at_ - 1, at_), head}});
     }
 
     /// Reports an arrow function, or a closure that begins with `fn`.
@@ -431,6 +511,12 @@ private:
         return kind(token) == wanted;
     }
 
+    /// Returns whether a token of kind `wanted` precedes the error on its line.
+    [[nodiscard]] bool follows(T wanted) const
+    {
+        return std::count(list_.kinds.begin() + line(), list_.kinds.begin() + at_, wanted) != 0;
+    }
+
     /// Reports `:=` after a field of a struct or a case, as a `var` would have it.
     [[nodiscard]] Diagnostic field_default() const
     {
@@ -460,9 +546,7 @@ private:
             return without_colon(text(at_ - 1, at_ - 1), text(at_, at_));
         }
         bool const field = error_.expected == std::string_view("`:` and the type of the field");
-        bool const ends_fields =
-            error_.expected == std::string_view("`}`") &&
-            std::count(list_.kinds.begin() + first, list_.kinds.begin() + at_, T::colon) != 0;
+        bool const ends_fields = error_.expected == std::string_view("`}`") && follows(T::colon);
         if (kind(at_) == T::walrus && (field || ends_fields)) {
             return field_default();
         }
@@ -623,26 +707,29 @@ bool starts_statement(T kind)
 // Returns the keyword of an actor's member that resembles the written word, or the empty string.
 std::string_view member_like(std::string_view written)
 {
+    if (written == "init") {
+        return "on_start";
+    }
     return diagnostics::nearest_name(
-        written,
-        {"func",          "async",      "let",         "var",         "receive",      "init",
-         "migrate",       "on_start",   "on_stop",     "on_crash",    "on_down",      "on_activate",
-         "on_deactivate", "on_migrate", "on_reminder", "on_returned", "on_authorize", "on_join",
-         "on_leave",      "on_tick",    "on_run"});
+        written, {"func",         "async",         "let",        "var",         "receive",
+                  "migrate",      "on_start",      "on_stop",    "on_crash",    "on_down",
+                  "on_activate",  "on_deactivate", "on_migrate", "on_reminder", "on_returned",
+                  "on_authorize", "on_join",       "on_leave",   "on_tick",     "on_run"});
 }
 
-/// Adds a hint if a `{` was parsed as the start of a block but was meant as a literal.
-void explain_braces(Diagnostic& result, SyntaxError const& error, std::uint32_t token,
-                    source::SourceFile const& file, TokenList const& list)
+/// Returns whether the token is the `{` of a literal in the head of a block, as in
+/// `if p == Point { x, y } do`.
+bool is_literal_before_block(std::uint32_t token, TokenList const& list)
 {
-    if (list.kinds[token] == T::brace_open && error.code == Code::P0002) {
-        result.suggest("before a block, put it in parentheses: `({ … })`");
+    if (token == 0 || list.kinds[token] != T::brace_open ||
+        list.tokens[token].partner == no_token) {
+        return false;
     }
-    if (auto const name = literal_before_block(token, list)) {
-        std::string_view const written = file.text(span_of_token(name, file, list));
-        result.suggest(fmt::format(
-            "before a block, a literal has no space after its name: `{}{{ … }}`", written));
-    }
+    auto const rest = std::span(list.kinds).subspan(list.tokens[token].partner);
+    auto const ends_head = [](T kind) {
+        return kind == T::keyword_do || kind == T::newline || kind == T::end_of_file;
+    };
+    return *std::ranges::find_if(rest, ends_head) == T::keyword_do;
 }
 
 Diagnostic superfluous(SyntaxError const& error, std::uint32_t token, source::Span place,
@@ -670,12 +757,18 @@ void suggest_repair(Diagnostic& result, SyntaxError const& error, std::uint32_t 
     if (error.code == Code::P0002 && kind != T::keyword_end && starts_statement(kind)) {
         result.suggest("put it in a block: `do … end`");
     }
-    if (error.expected == std::string_view("a `receive` arm") && is_name(kind)) {
-        result.suggest("several statements of an arm need `do … end`");
+    if (std::string_view(error.expected).starts_with("`|` and")) {
+        result.suggest("write `| pattern => …`; several statements of an arm need `do … end`");
     }
     if (std::string_view(error.expected).starts_with("`case`, `timeout`")) {
-        result.suggest("an arm of `select` is `case value = channel.recv() => …`, "
-                       "`timeout(100) => …` or `default => …`");
+        result.suggest("an arm of `select` is `case value = channel.recv() do … end`, "
+                       "`timeout(100) do … end` or `default do … end`");
+    }
+    if (error.expected == std::string_view("the end of the statement") && token > 0 &&
+        is_name(list.kinds[token - 1]) &&
+        (is_name(kind) || in_range(kind, T::integer, T::interpolation_begin))) {
+        result.suggest(fmt::format("a call needs parentheses: `{}(…)`",
+                                   file.text(span_of_token(token - 1, file, list))));
     }
     if (error.code == Code::P0001 && kind == T::keyword_if) {
         result.suggest("a condition after a statement is written with `when`", "when");
@@ -694,13 +787,6 @@ void suggest_repair(Diagnostic& result, SyntaxError const& error, std::uint32_t 
 
 } // namespace
 
-std::uint32_t literal_before_block(std::uint32_t token, TokenList const& list)
-{
-    std::uint32_t const brace = list.kinds[token] == T::colon && token > 2 ? token - 2 : token;
-    bool const opens = list.kinds[brace] == T::brace_open && brace > 0;
-    return opens && list.kinds[brace - 1] == T::identifier ? brace - 1 : 0;
-}
-
 Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, TokenList const& list)
 {
     if (error.opening != no_token) {
@@ -716,6 +802,23 @@ Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, To
     }
     if (error.complete) {
         return superfluous(error, token, place, found, list);
+    }
+    if (is_literal_before_block(token, list)) {
+        return Diagnostic(error.code, place,
+                          fmt::format("expected {}, found {}", error.expected, found))
+            .suggest(list.kinds[token - 1] == T::identifier
+                         ? fmt::format(
+                               "before a block, a literal has no space after its name: `{}{{ … }}`",
+                               file.text(span_of_token(token - 1, file, list)))
+                         : "before a block, put it in parentheses: `({ … })`");
+    }
+    if (auto const [guess, at] = find_guess(error, list); guess != nullptr) {
+        std::string const written = found_text(at, file, list);
+        return Diagnostic(error.code, place_of(at, file, list),
+                          at == error.token
+                              ? fmt::format("expected {}, found {}", error.expected, written)
+                              : fmt::format("{} is not valid in a type", written))
+            .suggest(std::string(guess->help), std::string(guess->replacement));
     }
     if (auto foreign = ForeignSyntax(error, file, list).diagnose()) {
         return *std::move(foreign);
@@ -734,7 +837,6 @@ Diagnostic describe(SyntaxError const& error, source::SourceFile const& file, To
     Diagnostic result(at_end ? Code::P0013 : error.code, place,
                       fmt::format("expected {}, found {}", expected, found));
     suggest_repair(result, error, token, file, list);
-    explain_braces(result, error, token, file, list);
     return result;
 }
 

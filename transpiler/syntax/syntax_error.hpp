@@ -17,8 +17,4 @@ inline constexpr std::string_view propagate_twice_hint =
                                                source::SourceFile const& file,
                                                TokenList const& list);
 
-/// Detects an error at the brace or the colon in `if p == Point { x: 1 } do`, where the brace was
-/// parsed as a block but meant as a literal. Returns the token of the literal's name, or 0.
-[[nodiscard]] std::uint32_t literal_before_block(std::uint32_t token, TokenList const& list);
-
 } // namespace janus::syntax

@@ -16,7 +16,7 @@ namespace {
 std::string format(std::string const& text)
 {
     ParsedText const parsed(text);
-    return janus::syntax::lay_out(parsed.file, parsed.module);
+    return janus::syntax::format(parsed.file, parsed.module).value_or(text);
 }
 
 std::vector<std::string> comments(ParsedText const& parsed)
@@ -83,28 +83,12 @@ void check_formatting(std::string const& text)
 {
     CAPTURE(text);
     ParsedText const before(text);
-    if (!before.module.complete) {
-        CHECK(janus::syntax::lay_out(before.file, before.module) == text);
-        return;
-    }
-    auto const formatted = janus::syntax::lay_out(before.file, before.module);
-    CAPTURE(formatted);
-    ParsedText const after(formatted);
-    CHECK(after.module.complete);
-    CHECK(janus::syntax::dump(after.module) == janus::syntax::dump(before.module));
-    CHECK(comments(after) == comments(before));
-    CHECK(janus::syntax::lay_out(after.file, after.module) == formatted);
-}
-
-void check_canonical_form(std::string const& text)
-{
-    CAPTURE(text);
-    ParsedText const before(text);
     auto const formatted = janus::syntax::format(before.file, before.module);
     CHECK(formatted.has_value() == before.module.complete);
     if (formatted) {
         ParsedText const after(*formatted);
         CHECK(janus::syntax::dump(after.module) == janus::syntax::dump(before.module));
+        CHECK(comments(after) == comments(before));
         CHECK(janus::syntax::format(after.file, after.module).value_or("") == *formatted);
     }
 }
@@ -117,7 +101,6 @@ TEST_CASE("formatting keeps the tree and the comments and is idempotent", "[form
     REQUIRE(all.size() > 25);
     for (auto const& text : all) {
         check_formatting(text);
-        check_canonical_form(text);
         // Multi-line strings and comments would change with their indentation.
         bool const verbatim = !ParsedText(text).module.complete ||
                               text.find("\"\"\"") != std::string::npos ||

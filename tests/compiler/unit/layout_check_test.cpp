@@ -229,6 +229,7 @@ TEST_CASE("a continuation line must be indented wherever its statement is", "[la
         CHECK((problems.size() == 1 && problems[0].ends_with("P0031")));
         ParsedText const indented(text.insert(mark, "  "));
         CHECK(indented.problems().empty());
-        CHECK(layout_problems(janus::syntax::lay_out(indented.file, indented.module)).empty());
+        CHECK(
+            layout_problems(janus::syntax::format(indented.file, indented.module).value()).empty());
     }
 }

@@ -28,18 +28,18 @@ expect_code 2 'missing.jan'
 # Braces in the head of a statement are not part of its body.
 cat >heads.jan <<'JANUS'
 func main() do
-    match f(P { a: 1 }) {
-        Some(_) => {},
-        None => println("two"),
-    }
-    match P { a: 1 } {
-        P { a } => {},
-        _ => println("no"),
-    }
-    match (select do case n = ch.recv() => n end) {
-        1 => println("one"),
-        _ => println("more"),
-    }
+    match f(P { a: 1 }) do
+        | Some(_) => do end
+        | None => println("two")
+    end
+    match P { a: 1 } do
+        | P { a } => do end
+        | _ => println("no")
+    end
+    match (select do case n = ch.recv() do n end end) do
+        | 1 => println("one")
+        | _ => println("more")
+    end
 end
 JANUS
 sed -E 's/^(    match .*)\{$/\1do/; s/^    \}/    end/; s/^( {8})(.*),$/\1| \2/; s/\{\}/do end/' \
@@ -66,11 +66,6 @@ expect_code 0
 
 echo 'println($"{ { "a": 1 } }")' >interpolated.jan
 run fmt --check interpolated.jan
-expect_code 0
-
-"$janusc" fmt - <"$here/old_forms/syntax.jan" >canonical.jan
-diff "$here/old_forms/syntax.formatted" canonical.jan || fail "old syntax is not canonical"
-run check "$here/old_forms/names.jan"
 expect_code 0
 
 printf 'func main() do\nprintln(1)\nend\n' >loose.jan

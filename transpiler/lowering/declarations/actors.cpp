@@ -321,8 +321,7 @@ private:
         LocalNames names = names_around(module_, &actor_);
         cpp::Function made;
         made.owner = made_.name;
-        made.name =
-            ast::to_string(hook.kind == ast::HookKind::init ? ast::HookKind::on_start : hook.kind);
+        made.name = ast::to_string(hook.kind);
         made.result = hook.suspends ? "janus::Task<>" : "void";
         FunctionShape shape{.coroutine = hook.suspends,
                             .throws_errors = true,

@@ -251,15 +251,12 @@ public:
             environment_.report(diagnostic(Code::P0010, syntax.name.span,
                                            "only a grain can have an `{}` hook", syntax.name.text));
         }
-        ast::HookKind const kind =
-            syntax.kind == ast::HookKind::init ? ast::HookKind::on_start : syntax.kind;
+        ast::HookKind const kind = syntax.kind;
         for (Hook const& earlier : actor_.hooks) {
             if (earlier.kind == kind) {
-                environment_.report(
-                    diagnostic(Code::S0008, syntax.name.span, "`{}` is declared twice",
-                               syntax.name.text)
-                        .at(earlier.span,
-                            "first declared here (`init` is the former name of `on_start`)"));
+                environment_.report(diagnostic(Code::S0008, syntax.name.span,
+                                               "`{}` is declared twice", syntax.name.text)
+                                        .at(earlier.span, "first declared here"));
             }
         }
         Hook made;

@@ -84,13 +84,11 @@ private:
         };
         for (ast::Annotation const& annotation : annotations) {
             std::string_view const name = annotation.name.text;
-            // A pragma, `{.name.}`, is a hint for other compilers, so an unknown one is ignored.
-            bool const advice = annotation.name.span.begin > annotation.span.begin + 1;
             if (in(later, name)) {
                 environment_.unsupported(annotation.span,
                                          fmt::format("`@{}` in this position", name),
                                          "write it in front of the `extern func` that is called");
-            } else if (!advice && !in(known, name)) {
+            } else if (!in(known, name)) {
                 Names all = known;
                 all.insert(all.end(), later.begin(), later.end());
                 unknown_annotation(environment_, annotation, all);

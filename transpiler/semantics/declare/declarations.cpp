@@ -5,49 +5,8 @@
 #include "semantics/declare/actor_annotations.hpp"
 #include "semantics/declare/annotations.hpp"
 #include "semantics/program/report.hpp"
-#include "syntax/repair/repair.hpp"
 
 namespace janus::semantics {
-
-// -- misspelt keywords
-// Detects declarations whose keyword is misspelt or comes from another language. The parser reads
-// `strct Point { … }` and `def f() do … end` as calls of `strct` and `def`.
-
-/// Returns the error for a file-level statement that is such a declaration, and nothing otherwise.
-/// Poisons the declared name, so that its uses cause no further errors.
-static std::optional<Diagnostic> misspelt_declaration(ast::Stmt const& statement,
-                                                      ModuleScope& scope)
-{
-    auto const* expression = ast::get_if<ast::ExprStmt>(&statement);
-    auto const* call = expression ? ast::get_if<ast::Call>(expression->value) : nullptr;
-    auto const* first = call && call->command ? ast::get_if<ast::NameExpr>(call->callee) : nullptr;
-    if (!first) {
-        return std::nullopt;
-    }
-    std::string const word(first->name.text);
-    std::string const foreign(syntax::meant_keyword(word));
-    std::string const near{nearest_name(word, {"func", "struct", "enum", "union", "trait", "impl",
-                                               "type", "error", "actor", "grain", "const",
-                                               "message", "supervisor", "import", "module"})};
-    if (foreign.empty() && near.empty()) {
-        return std::nullopt;
-    }
-    ast::Expr const* declared = call->arguments.empty() ? nullptr : call->arguments[0].value;
-    if (auto const* function = ast::get_if<ast::Call>(declared)) {
-        declared = function->callee;
-    }
-    if (auto const* name = ast::get_if<ast::NameExpr>(declared)) {
-        scope.poisoned_names.insert(name->name.text);
-    }
-    if (!foreign.empty()) {
-        return diagnostic(Code::P0018, first->span, "`{}` is not Janus", word)
-            .suggest(fmt::format("write `{}`", foreign), foreign);
-    }
-    auto problem =
-        diagnostic(Code::P0010, statement.span, "this statement is outside any function");
-    problem.edits = {{first->span, near}};
-    return problem.suggest(fmt::format("did you mean `{}`?", near), near);
-}
 
 // -- patterns at module level
 // Desugars a module-level `let (a, b) = pair` into simple declarations.
@@ -338,9 +297,6 @@ public:
         }
         if (auto const* var = ast::get_if<ast::Var>(&statement)) {
             return global(statement, var->name, /*mutable_=*/true, var->visible);
-        }
-        if (std::optional<Diagnostic> misspelt = misspelt_declaration(statement, scope_)) {
-            return environment_.report(std::move(*misspelt));
         }
         environment_.report(
             diagnostic(Code::P0010, statement.span, "this statement is outside any function")

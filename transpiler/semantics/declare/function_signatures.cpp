@@ -217,7 +217,6 @@ static bool in_expression(ast::Expr const* expression)
     case ast::ExprKind::block:
         return returns_value(*ast::as<ast::BlockExpr>(*expression).block);
     case ast::ExprKind::paren:
-    case ast::ExprKind::try_:
     case ast::ExprKind::await:
     case ast::ExprKind::propagate:
         return in_expression(static_cast<ast::Wrapped const*>(expression)->operand);

@@ -70,7 +70,11 @@ TypeRef TypeReader::read(ast::Type const* type)
         ast::Type const* inner = ast::as<ast::WrappedType>(*type).inner;
         if (auto const* named = ast::get_if<ast::NamedType>(inner)) {
             if (named->path.size() == 1 && named->path[0].text == "u8") {
-                return environment_.string();
+                environment_.report(
+                    diagnostic(Code::S2001, type->span, "there is no slice of `u8`")
+                        .suggest(
+                            "write `String` for text, `Bytes` for data, or `[u8]` for a list"));
+                return environment_.error_type();
             }
         }
         TypeRef const element = read(inner);
@@ -170,12 +174,6 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 13> aliases{
 
 TypeRef TypeReader::read_named(ast::NamedType const& type)
 {
-    if (type.angle_brackets) {
-        Span const brackets{type.span.file, type.path.back().span.end, type.span.end};
-        environment_.report(diagnostic(Code::W0004, type.span, "type arguments in `<…>`")
-                                .suggest("write them in square brackets")
-                                .fix(diagnostics::replace_ends(brackets, '[', ']')));
-    }
     std::vector<TypeRef> arguments;
     for (ast::Type const* argument : type.arguments) {
         arguments.push_back(read(argument));
@@ -605,7 +603,10 @@ TypeRef TypeReader::read_result(ast::ResultType const& type)
         return environment_.error_type();
     }
     if (is_error_type(left) && !is_error_type(right)) {
-        std::swap(left, right);
+        environment_.report(
+            diagnostic(Code::S2001, type.span, "the error type of a result follows the `!`")
+                .suggest(fmt::format("write `{} ! {}`", to_string(right), to_string(left))));
+        return environment_.error_type();
     }
     if (!is_error_type(right) && is_plain_enum(right)) {
         make_error_set(*right->variants);
@@ -614,10 +615,6 @@ TypeRef TypeReader::read_result(ast::ResultType const& type)
     // In a generic `fn() -> T ! E`, `E` is checked when the function is instantiated.
     if (is_error_type(right) || right->kind == TypeKind::parameter) {
         return environment_.result(left, right);
-    }
-    bool const left_void = left->kind == TypeKind::void_;
-    if (left_void != (right->kind == TypeKind::void_)) {
-        return environment_.result(left_void ? right : left, environment_.open_error());
     }
     environment_.report(diagnostic(Code::S2001, type.span, "neither `{}` nor `{}` is an error type",
                                    to_string(left), to_string(right))
@@ -706,7 +703,7 @@ TypeRef TypeReader::from_expression(ast::Expr const* expression)
             TypeRef type = nullptr;
             if (argument.type) {
                 type = read(argument.type);
-            } else if (argument.value && !argument.slice) {
+            } else if (argument.value && !argument.slice_step) {
                 type = from_expression(argument.value);
             }
             auto const* word = ast::get_if<ast::NameExpr>(argument.value);

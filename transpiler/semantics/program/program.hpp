@@ -98,8 +98,8 @@ struct Case {
     std::string_view json_name = {};    // from `@json`; if empty, `name`
 };
 
-enum class VariantsKind : std::uint8_t { enumeration, flags, union_, message, error };
-/// A type with cases: an `enum`, `flags`, `union`, `message` or `error`.
+enum class VariantsKind : std::uint8_t { enumeration, flags, message, error };
+/// A type with cases: an `enum`, `flags`, `message` or `error`.
 struct Variants : Entity {
     VariantsKind kind{};
     std::vector<TypeParameter> generics;

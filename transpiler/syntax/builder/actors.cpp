@@ -16,8 +16,6 @@ namespace {
 ast::HookKind hook_kind(TokenKind kind)
 {
     switch (kind) {
-    case T::word_on_start:
-        return ast::HookKind::on_start;
     case T::word_on_stop:
         return ast::HookKind::on_stop;
     case T::word_on_crash:
@@ -45,7 +43,7 @@ ast::HookKind hook_kind(TokenKind kind)
     case T::word_on_run:
         return ast::HookKind::on_run;
     default:
-        return ast::HookKind::init;
+        return ast::HookKind::on_start;
     }
 }
 
@@ -62,7 +60,6 @@ ast::Decl* Builder::actor(NodeView node)
 {
     auto* const result = make<ast::Actor>(DeclKind::actor, span(node));
     result->grain = is(node.first(), T::word_grain);
-    result->brace = is(node.last() - 1, T::brace_close);
     result->shared_end = static_cast<bool>(node.find(K::shared_end));
     std::vector<ast::Clause> clauses;
     std::vector<ast::ActorMember> members;
@@ -128,7 +125,6 @@ ast::ActorMember Builder::actor_member(NodeView node)
     for (NodeView const child : node) {
         switch (child.kind()) {
         case K::annotation:
-        case K::directive:
             break;
         case K::hook:
             result.hook = hook(child);
@@ -144,7 +140,7 @@ ast::ActorMember Builder::actor_member(NodeView node)
         case K::declaration: {
             result.function = method(child);
             require_body(*result.function);
-            result.function->annotations = joined(annotations(node), result.function->annotations);
+            result.function->annotations = annotations(node);
             break;
         }
         default:
@@ -175,9 +171,9 @@ ast::Decl* Builder::supervisor(NodeView node)
     auto* const result = make<ast::Supervisor>(DeclKind::supervisor, span(node));
     std::vector<ast::Option> header;
     std::vector<ast::SupervisorMember> members;
-    // Options in the header are told from members by their position before the `do` or `{`.
+    // Options in the header are told from members by their position before the `do`.
     std::uint32_t body = node.first();
-    while (!is(body, T::keyword_do) && !is(body, T::brace_open)) {
+    while (!is(body, T::keyword_do)) {
         ++body;
     }
     for (NodeView const child : node) {
@@ -219,8 +215,7 @@ ast::Option* Builder::option(NodeView node)
     result->span = span(node);
     auto const parts = node.children();
     result->name = name(parts[0]);
-    result->value =
-        parts[1].kind() == K::expression ? expression(parts[1]) : name_expression(parts[1].first());
+    result->value = expression(parts[1]);
     return result;
 }
 
@@ -229,7 +224,6 @@ ast::Child* Builder::child(NodeView node)
     auto* const result = arena_.make<ast::Child>();
     result->span = span(node);
     std::vector<ast::Option> options;
-    std::vector<ast::Argument> elements;
     for (NodeView const part : node) {
         switch (part.kind()) {
         case K::path:
@@ -245,39 +239,9 @@ ast::Child* Builder::child(NodeView node)
         case K::option:
             options.push_back(*option(part));
             break;
-        case K::type: {
-            result->rfc_form = true;
-            auto const* const named = ast::get_if<ast::NamedType>(type(part));
-            if (named != nullptr) {
-                result->path = named->path;
-                result->generics = named->arguments;
-            } else {
-                report(Code::P0004, span(part), "expected the name of an actor");
-            }
-            break;
-        }
-        case K::expression: {
-            // child(T, [a, b]): the arguments come as a list.
-            auto* const value = expression(part);
-            result->has_arguments = true;
-            if (value->kind != ast::ExprKind::array) {
-                elements.push_back({.name = {}, .value = value});
-                break;
-            }
-            for (auto* const element : static_cast<ast::Many const*>(value)->elements) {
-                elements.push_back({.name = {}, .value = element});
-            }
-            break;
-        }
-        case K::block:
-            report(Code::P0010, span(part), "a child specification cannot have a block");
-            break;
         default:
             break;
         }
-    }
-    if (result->rfc_form) {
-        result->arguments = list(elements);
     }
     result->options = list(options);
     return result;

@@ -59,7 +59,6 @@ private:
 
     // Types (types.cpp).
     ast::Type* type(NodeView node);
-    ast::Type* type_postfix(std::vector<NodeView> const& parts, std::size_t& at);
     ast::Type* type_sum(std::vector<NodeView> const& parts, std::size_t& at);
     ast::Type* type_primary(NodeView node);
     ast::Type* named_type(NodeView node);
@@ -95,7 +94,6 @@ private:
     ast::Expr* suffix(ast::Expr* base, NodeView node);
     ast::Expr* tail(ast::Expr* operand, NodeView node);
     ast::Expr* call(ast::Expr* callee, NodeView node);
-    ast::Expr* trailing_block(ast::Expr* callee, NodeView node);
     ast::Expr* member(ast::Expr* base, NodeView node);
     ast::Expr* index(ast::Expr* base, NodeView node);
     ast::Expr* catch_tail(ast::Expr* operand, NodeView node);
@@ -118,8 +116,7 @@ private:
 
     // `if` and `match` (statements.cpp).
     ast::Expr* if_expression(NodeView node);
-    ast::If* if_parts(std::vector<NodeView> const& parts, std::size_t at, source::Span span);
-    ast::Expr* otherwise(std::vector<NodeView> const& parts, std::size_t at);
+    ast::If* if_branch(NodeView head, NodeView branch, source::Span span);
     ast::Expr* match_expression(NodeView node);
     ast::Condition condition(NodeView node);
     ast::Expr* guard_expression(NodeView node);
@@ -133,8 +130,7 @@ private:
     ast::Stmt* modified_statement(NodeView node);
     ast::Stmt* simple(NodeView node);
     ast::Stmt* simple_statement(NodeView node);
-    ast::Expr* value(NodeView node);
-    ast::Expr* command(NodeView node);
+    ast::Stmt* contract_statement(NodeView node);
     ast::Stmt* let_statement(NodeView node);
     ast::Stmt* var_statement(NodeView node);
     ast::Stmt* assign(NodeView node);
@@ -157,9 +153,6 @@ private:
     ast::Decl* declaration(NodeView node);
     ast::Decl* declaration_core(NodeView node);
     ast::List<ast::Annotation> annotations(NodeView node);
-    ast::Annotation annotation(NodeView node);
-    ast::List<ast::Annotation> joined(ast::List<ast::Annotation> before,
-                                      ast::List<ast::Annotation> inside);
     ast::Function* function(NodeView node);
     ast::Function* method(NodeView node);
     void function_clause(ast::Function& function, NodeView node, std::vector<ast::Bound>& bounds,

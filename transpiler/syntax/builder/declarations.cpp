@@ -85,14 +85,10 @@ void Builder::item(NodeView node, std::vector<ast::Item>& items)
         result.kind = ItemKind::profile;
         result.profile = profile(inner);
         break;
-    case K::module: {
+    case K::module:
         result.kind = ItemKind::module;
-        NodeView const named = inner.front();
-        result.module = named.kind() == K::path
-                            ? path(named.first(), named.last())
-                            : list<ast::Name>({{string_value(named.first()), span(named)}});
+        result.module = path(inner.front().first(), inner.front().last());
         break;
-    }
     case K::import:
     case K::use:
     case K::use_foreign:
@@ -132,8 +128,7 @@ ast::ProfileDirective* Builder::profile(NodeView node)
 {
     auto* const result = arena_.make<ast::ProfileDirective>();
     result->span = span(node);
-    result->profile = without_spaces(node.find(K::directive_value));
-    result->extra = annotations(node);
+    result->profile = without_spaces(node.front());
     return result;
 }
 
@@ -155,11 +150,6 @@ ast::Import* Builder::import(NodeView node)
         result->kind = ast::Import::Kind::graft;
         break;
     }
-    if (node.kind() == K::use_foreign && text(node.first() + 1) == "janus") {
-        result->kind = ast::Import::Kind::import; // `use janus "std/log"`
-    }
-    bool const foreign =
-        result->kind == ast::Import::Kind::use_foreign || result->kind == ast::Import::Kind::graft;
     for (NodeView const child : node) {
         switch (child.kind()) {
         case K::path:
@@ -173,17 +163,9 @@ ast::Import* Builder::import(NodeView node)
             result->names = list(names);
             break;
         }
-        case K::literal: {
+        case K::literal:
             result->text = string_value(child.first());
-            Names parts;
-            for (std::size_t at = 0; !foreign && at <= result->text.size();) {
-                auto const slash = std::min(result->text.find('/', at), result->text.size());
-                parts.push_back({result->text.substr(at, slash - at), span(child)});
-                at = slash + 1;
-            }
-            result->path = list(parts);
             break;
-        }
         default: // a name: the alias, or a graft's alias and language, or a language
             if (node.kind() == K::use_foreign || (node.kind() == K::graft && result->alias)) {
                 result->language = text(child.first());
@@ -200,9 +182,8 @@ ast::Import* Builder::import(NodeView node)
 
 ast::Decl* Builder::declaration(NodeView node)
 {
-    auto const before = annotations(node);
     ast::Decl* const result = declaration_core(node.children().back());
-    result->annotations = joined(before, result->annotations);
+    result->annotations = annotations(node);
     result->visible = static_cast<bool>(node.find(K::visibility));
     result->span = span(node);
     if (auto const* const plain = ast::get_if<ast::Function>(result)) {
@@ -266,9 +247,7 @@ ast::Struct* Builder::structure(NodeView node)
             break;
         }
     }
-    if (!names.empty()) {
-        result->name = names.back();
-    }
+    result->name = names.back();
     result->path = list(names);
     result->fields = list(fields);
     result->methods = list(methods);
@@ -299,9 +278,6 @@ ast::Variants* Builder::variants(NodeView node)
     switch (kind(node.first())) {
     case T::keyword_enum:
         result->variants_kind = ast::VariantsKind::enumeration;
-        break;
-    case T::keyword_union:
-        result->variants_kind = ast::VariantsKind::union_;
         break;
     case T::word_message:
         result->variants_kind = ast::VariantsKind::message;
@@ -344,11 +320,6 @@ ast::Variant Builder::variant(NodeView node)
             for (NodeView const part : child) {
                 fields.push_back(field(part));
             }
-            break;
-        case K::type:
-            result.tuple = true;
-            fields.emplace_back().span = span(child);
-            fields.back().type = type(child);
             break;
         case K::expression:
             result.value = expression(child);
@@ -409,22 +380,11 @@ ast::Decl* Builder::impl(NodeView node)
 
 ast::Decl* Builder::alias(NodeView node)
 {
-    auto const aggregate = [&](auto* declaration) {
-        declaration->name = name(node.front());
-        if (auto const written = node.find(K::generics)) {
-            declaration->generics = generics(written);
-        }
-        return declaration;
-    };
-    if (auto const inner = node.find(K::structure)) {
-        auto* const result = aggregate(structure(inner));
-        result->path = list<ast::Name>({result->name});
-        return result;
+    auto* const result = make<ast::Alias>(DeclKind::alias, span(node));
+    result->name = name(node.front());
+    if (auto const parameters = node.find(K::generics)) {
+        result->generics = generics(parameters);
     }
-    if (auto const inner = node.find(K::variants)) {
-        return aggregate(variants(inner));
-    }
-    auto* const result = aggregate(make<ast::Alias>(DeclKind::alias, span(node)));
     auto const written = node.find(K::type);
     result->type = type(written);
     result->unique = is(written.first() - 1, T::word_unique);
@@ -489,15 +449,6 @@ ast::Decl* Builder::name_space(NodeView node)
 
 // -- Functions
 
-/// Returns whether a type is a function type, or a name that could be an alias for one.
-static bool may_be_function(ast::Type const* type)
-{
-    auto const* named = ast::get_if<ast::NamedType>(type);
-    bool const declared = named && named->path.size() == 1 && named->path[0].text != "String" &&
-                          named->path[0].text.front() >= 'A' && named->path[0].text.front() <= 'Z';
-    return declared || ast::get_if<ast::FunctionType>(type) != nullptr;
-}
-
 ast::Function* Builder::function(NodeView node)
 {
     auto* const result = make<ast::Function>(DeclKind::function, span(node));
@@ -519,21 +470,10 @@ ast::Function* Builder::function(NodeView node)
             result->parameters = parameters(child);
             break;
         case K::return_type:
-            result->arrow = is(child.first(), T::arrow);
             result->result = type(child.front());
             break;
         case K::block:
             result->body = block(child);
-            if (auto const given = child.find(K::closure_parameters)) {
-                // In `-> fn(i64) -> i64 do |x| x + n end`, the body is the closure that is
-                // returned.
-                if (may_be_function(result->result)) {
-                    result->body = block_of(closure(child));
-                } else {
-                    report(Code::P0006, span(given),
-                           "the parameters of a function are written after its name");
-                }
-            }
             break;
         case K::error_head:
             result->kind = DeclKind::error; // already reported; the parameters are unreliable
@@ -543,7 +483,6 @@ ast::Function* Builder::function(NodeView node)
             break;
         }
     }
-    result->annotations = annotations(node);
     result->bounds = list(bounds);
     result->contracts = list(contracts);
     return result;
@@ -565,10 +504,8 @@ void Builder::function_clause(ast::Function& function, NodeView node,
             bounds.push_back({name(child.front()), types_in(child)});
         }
         break;
-    case K::contract:
+    default:
         contracts.push_back({is(node.first(), T::word_ensures), expression(node.front())});
-        break;
-    default: // `{.directive.}` between head and body
         break;
     }
 }
@@ -586,9 +523,8 @@ void Builder::require_body(ast::Function const& function)
 /// Builds a member function, including its annotations and visibility.
 ast::Function* Builder::method(NodeView node)
 {
-    auto const before = annotations(node);
     auto* const result = function(node.find(K::function));
-    result->annotations = joined(before, result->annotations);
+    result->annotations = annotations(node);
     result->visible = static_cast<bool>(node.find(K::visibility));
     return result;
 }
@@ -612,7 +548,7 @@ ast::Parameter Builder::parameter(NodeView node)
     for (std::uint32_t token = node.first(); token < written.first(); ++token) {
         result.mut = result.mut || is(token, T::word_mut);
         result.comptime = result.comptime || is(token, T::word_comptime);
-        result.reference = result.reference || is(token, T::ampersand) || is(token, T::star);
+        result.reference = result.reference || is(token, T::ampersand);
     }
     for (NodeView const child : node) {
         if (child.kind() == K::type) {
@@ -626,12 +562,6 @@ ast::Parameter Builder::parameter(NodeView node)
 
 ast::List<ast::GenericParameter> Builder::generics(NodeView node)
 {
-    if (is(node.first(), T::less)) {
-        diagnostics_.add(
-            diagnostics::Diagnostic(Code::W0004, span(node), "generics are written in `[…]`")
-                .suggest("write `[T]` for `<T>`")
-                .fix(diagnostics::replace_ends(span(node), '[', ']')));
-    }
     std::vector<ast::GenericParameter> result;
     for (NodeView const child : node) {
         result.push_back({name(child.first()), types_in(child)});
@@ -645,45 +575,11 @@ ast::List<ast::Annotation> Builder::annotations(NodeView node)
 {
     std::vector<ast::Annotation> result;
     for (NodeView const child : node) {
-        if (child.kind() == K::annotation || child.kind() == K::directive) {
-            result.push_back(annotation(child));
+        if (child.kind() == K::annotation) {
+            result.push_back({name(child.front()), arguments(child), span(child)});
         }
     }
     return list(result);
-}
-
-/// Concatenates the annotations before a declaration and the directives in its head.
-ast::List<ast::Annotation> Builder::joined(ast::List<ast::Annotation> before,
-                                           ast::List<ast::Annotation> inside)
-{
-    if (before.empty() || inside.empty()) {
-        return before.empty() ? inside : before;
-    }
-    std::vector<ast::Annotation> all(before.begin(), before.end());
-    all.insert(all.end(), inside.begin(), inside.end());
-    return list(all);
-}
-
-ast::Annotation Builder::annotation(NodeView node)
-{
-    ast::Annotation result;
-    result.span = span(node);
-    if (node.kind() == K::annotation) {
-        result.name = name(node.front());
-        result.arguments = arguments(node);
-        return result;
-    }
-    result.name = name(node.first());
-    if (auto const value = node.find(K::directive_value)) {
-        auto const token = value.first();
-        auto* argument_value = syntax::is_name(kind(token)) ? name_expression(token)
-                               : is(token, T::brace_open)   ? error_expression(span(value))
-                                                            : literal(token);
-        ast::Argument argument;
-        argument.value = argument_value;
-        result.arguments = list<ast::Argument>({argument});
-    }
-    return result;
 }
 
 } // namespace janus::syntax

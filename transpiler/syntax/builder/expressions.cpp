@@ -234,22 +234,18 @@ private:
 
     static bool is_tail(K kind)
     {
-        return kind == K::or_handler || kind == K::catch_handler || kind == K::with_context ||
-               kind == K::cast || kind == K::propagate;
+        return kind == K::catch_handler || kind == K::with_context || kind == K::cast ||
+               kind == K::propagate;
     }
 
-    static bool handles_error(K kind)
-    {
-        return kind == K::or_handler || kind == K::catch_handler || kind == K::propagate;
-    }
+    static bool handles_error(K kind) { return kind == K::catch_handler || kind == K::propagate; }
 
     /// Returns whether error handling binds tighter than this prefix. `-f()?` means `-(f()?)`,
     /// because an error cannot be negated, whereas `await f()?` means `(await f())?`.
     bool wants_value(NodeView prefix) const
     {
         T const token = builder_.kind(prefix.first());
-        return token == T::minus || token == T::exclamation || token == T::keyword_not ||
-               token == T::tilde;
+        return token == T::minus || token == T::keyword_not || token == T::tilde;
     }
 
     ast::Expr* with_suffixes(ast::Expr* base)
@@ -289,7 +285,6 @@ private:
         case T::minus:
             unary = ast::UnaryOp::minus;
             break;
-        case T::exclamation:
         case T::keyword_not:
             unary = ast::UnaryOp::not_;
             break;
@@ -299,9 +294,6 @@ private:
         case T::ampersand:
             unary = node.last() - node.first() == 2 ? ast::UnaryOp::reference_mut
                                                     : ast::UnaryOp::reference;
-            break;
-        case T::keyword_try:
-            kind = ExprKind::try_;
             break;
         case T::keyword_await:
             kind = ExprKind::await;
@@ -371,8 +363,6 @@ ast::Expr* Builder::suffix(ast::Expr* base, NodeView node)
         return index(base, node);
     case K::call:
         return call(base, node);
-    case K::trailing_block:
-        return trailing_block(base, node);
     case K::dereference:
         return wrapped(ExprKind::deref, whole, base);
     default:
@@ -419,13 +409,10 @@ ast::Expr* Builder::index(ast::Expr* base, NodeView node)
             } else if (part.kind() == K::type) {
                 argument.type = type(part);
             } else {
-                argument.slice = true;
                 if (auto const end = part.find(K::slice_end)) {
                     argument.slice_end = expression(end.front());
                 }
-                if (auto const step = part.find(K::slice_step)) {
-                    argument.slice_step = expression(step.front());
-                }
+                argument.slice_step = expression(part.find(K::slice_step).front());
             }
         }
         arguments.push_back(argument);
@@ -439,36 +426,6 @@ ast::Expr* Builder::call(ast::Expr* callee, NodeView node)
     auto* const result = make<ast::Call>(ExprKind::call, join(callee->span, span(node)));
     result->callee = callee;
     result->arguments = arguments(node);
-    return result;
-}
-
-/// A block after a call becomes its last argument. After anything else, the block forms a new call.
-ast::Expr* Builder::trailing_block(ast::Expr* callee, NodeView node)
-{
-    auto const whole = join(callee->span, span(node));
-    ast::Expr* block_argument = nullptr;
-    NodeView const inner = node.front();
-    if (inner.kind() == K::closure) {
-        block_argument = closure(inner);
-    } else {
-        auto* const plain = make<ast::Closure>(ExprKind::closure, span(inner));
-        plain->body = block(inner);
-        plain->parameters = closure_parameters(inner);
-        block_argument = plain;
-    }
-    auto const* const before = ast::get_if<ast::Call>(callee);
-    bool const extend = before != nullptr && !before->trailing && !before->command;
-    auto* const result = make<ast::Call>(ExprKind::call, whole);
-    result->callee = extend ? before->callee : callee;
-    std::vector<ast::Argument> all;
-    if (extend) {
-        all.assign(before->arguments.begin(), before->arguments.end());
-    }
-    ast::Argument last;
-    last.value = block_argument;
-    all.push_back(last);
-    result->arguments = list(all);
-    result->trailing = true;
     return result;
 }
 
@@ -554,26 +511,15 @@ ast::Expr* Builder::catch_tail(ast::Expr* operand, NodeView node)
 {
     auto* const result = make<ast::Catch>(ExprKind::catch_, join(operand->span, span(node)));
     result->operand = operand;
-    result->form = node.kind() == K::or_handler ? ast::CatchForm::or_do : ast::CatchForm::block;
     for (NodeView const child : node) {
         switch (child.kind()) {
         case K::name:
             result->binding = name(child);
             break;
-        case K::block: {
-            result->body = block(child);
-            auto const parameters = closure_parameters(child);
-            if (!parameters.empty()) {
-                auto const* const path = ast::get_if<ast::PathPattern>(parameters[0].pattern);
-                result->binding = path != nullptr ? path->path[0] : ast::Name{};
-            }
-            break;
-        }
         case K::expression:
-            result->form = ast::CatchForm::value;
             result->value = expression(child);
             break;
-        default: // `catch |e| return x`
+        default:
             result->body = arm_body(child);
             break;
         }
@@ -592,8 +538,6 @@ ast::Expr* Builder::primary(NodeView node)
         return literal_with_fields(ExprKind::struct_literal, node);
     case K::enum_literal:
         return literal_with_fields(ExprKind::enum_literal, node);
-    case K::anonymous_literal:
-        return literal_with_fields(ExprKind::anonymous_literal, node);
     case K::literal:
         return literal(node);
     case K::interpolation:
@@ -614,8 +558,6 @@ ast::Expr* Builder::primary(NodeView node)
         return group(node);
     case K::array:
         return array(node);
-    case K::slice_literal:
-        return many(ExprKind::slice_literal, node);
     case K::table:
         return table(node);
     case K::jump:
@@ -648,7 +590,7 @@ ast::Expr* Builder::name_expression(std::uint32_t token)
 ast::Expr* Builder::literal_with_fields(ExprKind kind, NodeView node)
 {
     auto* const result = make<ast::Literal>(kind, span(node));
-    std::uint32_t path_end = node.first() + (kind == ExprKind::anonymous_literal ? 1U : 0U);
+    std::uint32_t path_end = node.first();
     while (path_end < node.last() && !is(path_end, T::brace_open)) {
         path_end = past(path_end);
     }
@@ -682,11 +624,7 @@ ast::Expr* Builder::many(ExprKind kind, NodeView node)
     auto* const result = make<ast::Many>(kind, span(node));
     std::vector<ast::Expr*> elements;
     for (NodeView const child : node) {
-        if (child.kind() == K::type) {
-            result->type = type(child);
-        } else {
-            elements.push_back(expression(child));
-        }
+        elements.push_back(expression(child));
     }
     result->elements = list(elements);
     return result;
@@ -742,34 +680,28 @@ ast::Expr* Builder::table(NodeView node)
 
 ast::List<ast::ClosureParameter> Builder::closure_parameters(NodeView node)
 {
-    auto const written = node.find(K::closure_parameters);
-    if (!written) {
-        return {};
+    std::vector<ast::ClosureParameter> result;
+    if (node.is(K::parameters)) {
+        for (auto const& parameter : parameters(node)) {
+            auto* const bound = make<ast::PathPattern>(ast::PatternKind::path, parameter.name.span);
+            bound->path = list<ast::Name>({parameter.name});
+            result.push_back({bound, parameter.type});
+        }
+        return list(result);
     }
-    std::vector<ast::ClosureParameter> parameters;
-    for (NodeView const child : written) {
+    for (NodeView const child : node) {
         auto const typed = child.find(K::type);
-        parameters.push_back({pattern(child.front()), typed ? type(typed) : nullptr});
+        result.push_back({pattern(child.front()), typed ? type(typed) : nullptr});
     }
-    return list(parameters);
+    return list(result);
 }
 
 ast::Expr* Builder::closure(NodeView node)
 {
     auto* const result = make<ast::Closure>(ExprKind::closure, span(node));
-    result->func_form = is(node.first(), T::keyword_func) || is(node.first(), T::keyword_fn);
-    result->parameters = closure_parameters(node);
-    if (result->func_form) {
-        std::vector<ast::ClosureParameter> closed;
-        for (auto const& parameter : parameters(node.find(K::parameters))) {
-            auto* const bound = make<ast::PathPattern>(ast::PatternKind::path, parameter.name.span);
-            bound->path = list<ast::Name>({parameter.name});
-            closed.push_back({bound, parameter.type});
-        }
-        result->parameters = list(closed);
-        if (auto const written = node.find(K::return_type)) {
-            result->result = type(written.front());
-        }
+    result->parameters = closure_parameters(node.front());
+    if (auto const written = node.find(K::return_type)) {
+        result->result = type(written.front());
     }
     if (auto const inner = node.find(K::block)) {
         result->body = block(inner);
@@ -780,12 +712,8 @@ ast::Expr* Builder::closure(NodeView node)
         result->body = block_of({one}, one->span);
         return result;
     }
-    if (auto const inner = node.find(K::expression)) {
-        result->expression = true;
-        result->body = block_of(expression(inner));
-        return result;
-    }
-    result->body = block(node);
+    result->expression = true;
+    result->body = block_of(expression(node.find(K::expression)));
     return result;
 }
 
@@ -793,7 +721,6 @@ ast::Expr* Builder::spawn(NodeView node)
 {
     auto* const result = make<ast::Spawn>(ExprKind::spawn, span(node));
     result->async = kind(node.first()) == T::keyword_async;
-    std::vector<ast::Expr*> more;
     std::vector<ast::Argument> options;
     for (NodeView const child : node) {
         if (child.kind() == K::block) {
@@ -807,13 +734,10 @@ ast::Expr* Builder::spawn(NodeView node)
                     option.value = expression(part);
                 }
             }
-        } else if (result->target == nullptr) {
-            result->target = expression(child);
         } else {
-            more.push_back(expression(child));
+            result->target = expression(child);
         }
     }
-    result->more = list(more);
     result->options = list(options);
     return result;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -17,21 +18,15 @@ using T = TokenKind;
 
 // -- Simple statements
 
-/// This also accepts other records that hold parameters and statements, such as closures.
 ast::Block* Builder::block(NodeView node)
 {
     std::vector<ast::Stmt*> statements;
     for (NodeView const child : node) {
-        if (child.kind() == K::closure_parameters) {
-            continue;
-        }
         statements.push_back(statement(child));
         statements.insert(statements.end(), after_actor_.begin(), after_actor_.end());
         after_actor_.clear();
     }
-    auto* const result = block_of(statements, span(node));
-    result->brace = node.first() < node.last() && is(node.first(), T::brace_open);
-    return result;
+    return block_of(statements, span(node));
 }
 
 ast::Block* Builder::block_of(std::vector<ast::Stmt*> const& statements, source::Span span)
@@ -77,7 +72,6 @@ ast::Stmt* Builder::statement(NodeView node)
 {
     switch (node.kind()) {
     case K::let_statement:
-    case K::walrus_statement:
         return let_statement(node);
     case K::var_statement:
         return var_statement(node);
@@ -140,6 +134,8 @@ ast::Stmt* Builder::simple(NodeView node)
     switch (node.kind()) {
     case K::jump:
         return expression_statement(jump(node));
+    case K::contract_statement:
+        return contract_statement(node);
     case K::yield_statement: {
         auto* const result = make<ast::Yield>(StmtKind::yield, span(node));
         if (node.has_children()) {
@@ -151,7 +147,7 @@ ast::Stmt* Builder::simple(NodeView node)
         if (node.find(K::assign_operator)) {
             return assign(node);
         }
-        auto* const result = expression_statement(value(node.front()));
+        auto* const result = expression_statement(expression(node.front()));
         result->span = span(node);
         return result;
     }
@@ -191,35 +187,21 @@ ast::Guard Builder::guard(NodeView node)
     return {expression(node.front()), is(node.first(), T::keyword_unless)};
 }
 
-/// Builds an expression, or a command call such as `print "x", y`.
-ast::Expr* Builder::value(NodeView node)
+ast::Stmt* Builder::contract_statement(NodeView node)
 {
-    return node.kind() == K::command ? command(node) : expression(node);
-}
-
-ast::Expr* Builder::command(NodeView node)
-{
-    NodeView const words = node.front();
-    ast::Expr* callee = name_expression(words.first());
-    for (std::uint32_t token = words.first() + 2; token < words.last(); token += 2) {
-        auto* const inner = make<ast::Member>(ExprKind::member, join(callee->span, span(token)));
-        inner->base = callee;
-        inner->name = name(token);
-        callee = inner;
-    }
     auto* const result = make<ast::Call>(ExprKind::call, span(node));
-    result->callee = callee;
-    result->arguments = arguments(node);
-    result->command = true;
-    return result;
+    result->callee = name_expression(node.first());
+    result->arguments =
+        list<ast::Argument>({{.name = {}, .value = expression(node.find(K::expression))}});
+    result->contract = true;
+    return expression_statement(result);
 }
 
 ast::Stmt* Builder::let_statement(NodeView node)
 {
     auto* const result = make<ast::Let>(StmtKind::let, span(node));
     result->constant = is(node.first(), T::keyword_const);
-    result->mutable_ = is(node.first(), T::keyword_var) || is(node.first() + 1, T::word_mut);
-    result->walrus = node.kind() == K::walrus_statement;
+    result->mutable_ = is(node.first(), T::keyword_var);
     for (NodeView const child : node) {
         switch (child.kind()) {
         case K::name: {
@@ -241,7 +223,7 @@ ast::Stmt* Builder::let_statement(NodeView node)
             report(Code::P0012, span(child), "a declaration cannot have a postfix guard");
             break;
         default:
-            result->value = value(child);
+            result->value = expression(child);
             break;
         }
     }
@@ -260,7 +242,7 @@ ast::Stmt* Builder::var_statement(NodeView node)
             result->type = type(child);
             break;
         default:
-            result->value = value(child);
+            result->value = expression(child);
             break;
         }
     }
@@ -307,7 +289,7 @@ ast::Stmt* Builder::assign(NodeView node)
     auto* const result = make<ast::Assign>(StmtKind::assign, span(target.first(), node.last()));
     result->target = expression(target);
     result->op_span = span(*operation);
-    result->value = value(operation[1]);
+    result->value = expression(operation[1]);
     auto const op = compound_operator(kind(operation->first()));
     result->compound = op.has_value();
     result->op = op.value_or(ast::BinaryOp{});
@@ -384,15 +366,9 @@ ast::Stmt* Builder::for_statement(NodeView node)
         case K::pattern:
             patterns.push_back(pattern(child));
             break;
-        case K::block: {
+        case K::block:
             result->body = block(child);
-            // `for xs do |x| … end`
-            for (auto const& parameter : closure_parameters(child)) {
-                patterns.push_back(parameter.pattern);
-                result->block_parameter = true;
-            }
             break;
-        }
         case K::guard:
             break;
         case K::error_head:
@@ -510,7 +486,7 @@ ast::Expr* Builder::select(NodeView node)
             } else if (part.kind() == K::expression) {
                 one.value = expression(part);
             } else {
-                one.body = arm_body(part);
+                one.body = block(part);
             }
         }
         cases.push_back(one);
@@ -562,11 +538,9 @@ ast::ReceiveArm Builder::receive_arm(NodeView node)
     for (NodeView const part : node) {
         switch (part.kind()) {
         case K::annotation:
-        case K::directive:
         case K::guard:
             break;
         case K::pattern:
-            arm.bar = is(part.first() - 1, T::bar);
             arm.pattern = pattern(part);
             break;
         default:
@@ -607,76 +581,27 @@ ast::Expr* Builder::if_expression(NodeView node)
         report(Code::P0016, span(parts[0]), "this `if` has too many branches; use `match`");
         return error_expression(span(node));
     }
-    return if_parts(parts, 0, span(node));
-}
-
-/// The parts are: condition, branch, then `else if`s and at most one `else`.
-ast::If* Builder::if_parts(std::vector<NodeView> const& parts, std::size_t at, source::Span span)
-{
-    auto* const result = make<ast::If>(ExprKind::if_, span);
-    result->condition = condition(parts[at]);
-    NodeView const branch = parts[at + 1];
-    if (branch.kind() == K::flat_branch) {
-        result->flat = true;
-        NodeView const inner = branch.front();
-        result->then = block_of(expression(inner));
-        bool const has_else = at + 2 < parts.size() && parts[at + 2].kind() == K::else_branch;
-        auto const* const value = result->condition.value;
-        if (!has_else && value != nullptr && value->kind != ExprKind::paren) {
-            diagnostics_.add(
-                diagnostics::Diagnostic(Code::P0006, value->span,
-                                        "the condition of an `if` without a block needs "
-                                        "parentheses")
-                    .suggest("write `if (…)`, or use `do … end`")
-                    .fix({diagnostics::insert_before(value->span, "("),
-                          diagnostics::insert_after(value->span, ")")},
-                         "put the condition in parentheses"));
+    // The parts are the condition, its branch, any `else if`s and at most one `else`.
+    ast::If* const result = if_branch(parts[0], parts[1], span(node));
+    ast::If* last = result;
+    for (NodeView const part : std::span(parts).subspan(2)) {
+        if (part.is(K::else_branch)) {
+            last->otherwise = block_expression(block(part.front()), span(part));
+        } else {
+            ast::If* const next = if_branch(part.front(), part.children().back(),
+                                            span(part.first() + 1, parts.back().last()));
+            std::exchange(last, next)->otherwise = next;
         }
-    } else {
-        result->then = block(branch);
     }
-    result->otherwise = otherwise(parts, at + 2);
     return result;
 }
 
-ast::Expr* Builder::otherwise(std::vector<NodeView> const& parts, std::size_t at)
+ast::If* Builder::if_branch(NodeView head, NodeView branch, source::Span span)
 {
-    if (at >= parts.size()) {
-        return nullptr;
-    }
-    NodeView const node = parts[at];
-    if (node.kind() == K::else_branch) {
-        if (at + 1 < parts.size()) {
-            report(Code::P0001, span(parts[at + 1].first()), "a second `else` for the same `if`");
-        }
-        NodeView const inner = node.front();
-        if (inner.kind() == K::block) {
-            return block_expression(block(inner), span(node));
-        }
-        auto* const value = expression(inner);
-        return block_expression(block_of(value), value->span);
-    }
-    // An `else if` has its own condition and branch, and takes over the rest of the chain.
-    auto inner = node.children();
-    // `more` is a second block after the branch, with the statements that follow it.
-    NodeView more;
-    if (inner.back().kind() == K::block && inner.size() > 2 &&
-        inner[inner.size() - 1].first() >= inner[inner.size() - 2].last()) {
-        more = inner.back();
-        inner.pop_back();
-    }
-    inner.insert(inner.end(), parts.begin() + static_cast<std::ptrdiff_t>(at) + 1, parts.end());
-    auto const place = span(node.first() + 1, parts.back().last());
-    auto* const chained = if_parts(inner, 0, place);
-    if (!more || !more.has_children()) {
-        return chained;
-    }
-    // Statements after a braced `else if` inside `do … end` belong to that branch.
-    std::vector<ast::Stmt*> statements{expression_statement(chained)};
-    for (NodeView const child : more) {
-        statements.push_back(statement(child));
-    }
-    return block_expression(block_of(statements, place), place);
+    auto* const result = make<ast::If>(ExprKind::if_, span);
+    result->condition = condition(head);
+    result->then = block(branch);
+    return result;
 }
 
 ast::Expr* Builder::guard_expression(NodeView node)
@@ -688,7 +613,6 @@ ast::Expr* Builder::guard_expression(NodeView node)
 ast::Expr* Builder::match_expression(NodeView node)
 {
     auto* const result = make<ast::Match>(ExprKind::match, span(node));
-    result->brace = is(node.last() - 1, T::brace_close);
     std::vector<ast::MatchArm> arms;
     for (NodeView const child : node) {
         if (child.kind() == K::expression) {
@@ -715,7 +639,7 @@ ast::Expr* Builder::match_expression(NodeView node)
     return result;
 }
 
-/// A body without `do` or braces is a single statement.
+/// A body without `do` is a single statement.
 ast::Block* Builder::arm_body(NodeView node)
 {
     if (node.kind() == K::block) {

@@ -41,11 +41,11 @@ ast::Type* Builder::type(NodeView node)
 
 ast::Type* Builder::type_sum(std::vector<NodeView> const& parts, std::size_t& at)
 {
-    std::vector<ast::Type*> types{type_postfix(parts, at)};
+    std::vector<ast::Type*> types{type_primary(parts[at++])};
     while (at < parts.size() && parts[at].kind() == K::type_operator &&
            is(parts[at].first(), T::bar)) {
         ++at;
-        types.push_back(type_postfix(parts, at));
+        types.push_back(type_primary(parts[at++]));
     }
     if (types.size() == 1) {
         return types.front();
@@ -53,20 +53,6 @@ ast::Type* Builder::type_sum(std::vector<NodeView> const& parts, std::size_t& at
     auto* const result =
         make<ast::ManyType>(TypeKind::one_of, join(types.front()->span, types.back()->span));
     result->parts = list(types);
-    return result;
-}
-
-ast::Type* Builder::type_postfix(std::vector<NodeView> const& parts, std::size_t& at)
-{
-    ast::Type* result = type_primary(parts[at++]);
-    while (at < parts.size() && parts[at].kind() == K::type_operator &&
-           is(parts[at].first(), T::question)) {
-        auto* const optional =
-            make<ast::WrappedType>(TypeKind::optional, join(result->span, span(parts[at])));
-        optional->inner = result;
-        result = optional;
-        ++at;
-    }
     return result;
 }
 
@@ -151,13 +137,11 @@ ast::Type* Builder::named_type(NodeView node)
 {
     auto* const result = make<ast::NamedType>(TypeKind::named, span(node));
     std::uint32_t end = node.first();
-    while (end < node.last() && !is(end, T::square_open) && !is(end, T::less) &&
-           !is(end, T::paren_open)) {
+    while (end < node.last() && !is(end, T::square_open)) {
         ++end;
     }
     result->path = path(node.first(), end);
     result->arguments = types_in(node);
-    result->angle_brackets = end < node.last() && is(end, T::less);
     return result;
 }
 
@@ -237,8 +221,6 @@ ast::Pattern* Builder::pattern(NodeView node)
 ast::Pattern* Builder::pattern_item(NodeView node)
 {
     switch (node.kind()) {
-    case K::pattern_else:
-        return make<ast::Pattern>(PatternKind::wildcard, span(node));
     case K::pattern_at: {
         auto* const result = make<ast::AtPattern>(PatternKind::binding_at, span(node));
         auto const parts = node.children();

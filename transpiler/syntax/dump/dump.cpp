@@ -43,7 +43,7 @@ char const* wrapper(TypeKind kind)
 }
 
 constexpr auto variants_names =
-    std::to_array<std::string_view>({"enum", "flags", "union", "message", "error"});
+    std::to_array<std::string_view>({"enum", "flags", "message", "error"});
 constexpr auto clause_names = std::to_array<std::string_view>({"implements", "does", "with"});
 constexpr auto select_names = std::to_array<std::string_view>({"case", "timeout", "default"});
 constexpr auto import_names =
@@ -59,7 +59,7 @@ public:
     {
         switch (item.kind) {
         case ast::ItemKind::profile:
-            put("(profile ", item.profile->profile, item.profile->extra, ")");
+            put("(profile ", item.profile->profile, ")");
             break;
         case ast::ItemKind::module:
             put("(module ", item.module, ")");
@@ -108,9 +108,7 @@ public:
         case ExprKind::tuple:
         case ExprKind::enum_literal:
         case ExprKind::struct_literal:
-        case ExprKind::anonymous_literal:
         case ExprKind::table:
-        case ExprKind::slice_literal:
         case ExprKind::at_call:
             return composite(*node);
         default:
@@ -377,8 +375,7 @@ private:
             return index(ast::as<ast::Index>(node));
         case ExprKind::call: {
             auto const& call = ast::as<ast::Call>(node);
-            return put(call.command ? "(command " : "(call ", call.callee, call.arguments,
-                       call.trailing ? " trailing)" : ")");
+            return put(call.contract ? "(contract " : "(call ", call.callee, call.arguments, ")");
         }
         case ExprKind::unary: {
             auto const& unary = ast::as<ast::Unary>(node);
@@ -420,7 +417,6 @@ private:
     {
         auto const& many = ast::as<ast::Many>(node);
         put("(", label);
-        put_if_present(" ", many.type);
         for (auto const* const element : many.elements) {
             put(" ", element);
         }
@@ -448,8 +444,6 @@ private:
             return many("array", node);
         case ExprKind::tuple:
             return many("tuple", node);
-        case ExprKind::slice_literal:
-            return many("slice-literal", node);
         case ExprKind::array_repeat:
             return put("(repeat ", ast::as<ast::ArrayRepeat>(node).value, " ",
                        ast::as<ast::ArrayRepeat>(node).count, ")");
@@ -457,8 +451,6 @@ private:
             return fields("variant", node);
         case ExprKind::struct_literal:
             return fields("new", node);
-        case ExprKind::anonymous_literal:
-            return fields("anonymous", node);
         case ExprKind::table:
             put("(table");
             for (auto const& entry : ast::as<ast::Table>(node).entries) {
@@ -478,8 +470,6 @@ private:
     void control(ast::Expr const& node)
     {
         switch (node.kind) {
-        case ExprKind::try_:
-            return wrapped("try", node);
         case ExprKind::propagate:
             return wrapped("?", node);
         case ExprKind::unwrap:
@@ -499,9 +489,6 @@ private:
                 put(spawn.body);
             } else {
                 put(spawn.target);
-            }
-            for (auto const* const more : spawn.more) {
-                put(" ", more);
             }
             for (ast::Argument const& option : spawn.options) {
                 put(" ", option.name, ": ", option.value);
@@ -551,7 +538,7 @@ private:
             put(" ");
             if (argument.type != nullptr) {
                 put("type:", argument.type);
-            } else if (argument.slice) {
+            } else if (argument.slice_step != nullptr) {
                 put("(slice ", argument.value, " ", argument.slice_end, " ", argument.slice_step,
                     ")");
             } else {
@@ -563,7 +550,7 @@ private:
 
     void catch_handler(ast::Catch const& node)
     {
-        put(node.form == ast::CatchForm::or_do ? "(or-do " : "(catch ", node.operand);
+        put("(catch ", node.operand);
         put_if_present(" |", node.binding);
         put(node.binding ? "| " : " ");
         if (node.value != nullptr) {

@@ -382,34 +382,12 @@ inline bool label_ahead(TokenInput const& in)
 }
 
 /// Detects `(key):` in a map literal.
-inline bool computed_key_at(TokenInput const& in, std::uint32_t index)
-{
-    return in.kind_at(index) == T::paren_open && in.kind_at(past_bracket(in, index)) == T::colon;
-}
 inline bool computed_key_ahead(TokenInput const& in)
 {
-    return computed_key_at(in, in.token());
+    return in.kind() == T::paren_open && in.kind_at(past_bracket(in, in.token())) == T::colon;
 }
 
-/// Returns whether the next `{` opens a table (`key: value` or `..base`) rather than a block.
-inline bool table_ahead(TokenInput const& in)
-{
-    if (in.kind() != T::brace_open) {
-        return false;
-    }
-    auto index = in.token() + 1;
-    if (in.kind_at(index) == T::newline) {
-        ++index;
-    }
-    auto const kind = in.kind_at(index);
-    if (kind == T::dot_dot || computed_key_at(in, index)) {
-        return true;
-    }
-    bool const key = syntax::is_word(kind) || syntax::is_string(kind) || kind == T::integer;
-    return key && in.kind_at(index + 1) == T::colon && !label_at(in, index);
-}
-
-/// Returns whether the `{` at `index` opens a block with parameters, as in `{ |x| …`.
+/// Detects `{ |x| …`, which is a closure of another language and not the fields of a literal.
 inline bool block_parameters_at(TokenInput const& in, std::uint32_t index)
 {
     ++index;
@@ -417,14 +395,6 @@ inline bool block_parameters_at(TokenInput const& in, std::uint32_t index)
         ++index;
     }
     return in.kind_at(index) == T::bar || in.kind_at(index) == T::bar_bar;
-}
-inline bool closure_brace_ahead(TokenInput const& in)
-{
-    return in.kind() == T::brace_open && block_parameters_at(in, in.token());
-}
-inline bool closure_do_ahead(TokenInput const& in)
-{
-    return in.kind() == T::keyword_do && (in.kind(1) == T::bar || in.kind(1) == T::bar_bar);
 }
 
 inline std::uint32_t past_members(TokenInput const& in, std::uint32_t index)
@@ -435,7 +405,7 @@ inline std::uint32_t past_members(TokenInput const& in, std::uint32_t index)
     return index;
 }
 
-/// Detects `{ x: 1`. A block cannot begin like this, except with a labelled loop.
+/// Detects `{ x: 1`, unless the name is the label of a loop.
 inline bool named_field_at(TokenInput const& in, std::uint32_t brace)
 {
     std::uint32_t const first = brace + (in.kind_at(brace + 1) == T::newline ? 2 : 1);
@@ -457,27 +427,16 @@ inline bool literal_ahead(TokenInput const& in, bool head)
            !block_parameters_at(in, index);
 }
 
-/// Detects a contract statement whose condition begins with `not` or a parenthesis.
+/// Detects a statement such as `requires n > 0`. Before anything else, these words are names.
 inline bool contract_ahead(TokenInput const& in)
 {
-    auto const& word = in.list().tokens[in.token()];
-    return (in.kind(1) == T::keyword_not || in.kind(1) == T::paren_open) &&
-           in.list().spaced(in.token() + 1) &&
-           (in.kind() == T::word_requires || in.kind() == T::word_ensures ||
-            in.text().substr(word.begin, word.end - word.begin) == "invariant");
-}
-
-/// Detects a command call such as `print "x"`: a path, followed by a literal or a name.
-inline bool command_ahead(TokenInput const& in)
-{
-    if (!syntax::is_name(in.kind()) || in.kind() == T::word_comptime) {
-        return false;
-    }
-    auto const index = past_members(in, in.token() + 1);
-    auto const kind = in.kind_at(index);
-    return syntax::in_range(kind, T::integer, T::interpolation_begin) ||
-           (syntax::is_name(kind) && kind != T::word_as && kind != T::word_then) ||
-           contract_ahead(in);
+    auto const next = in.kind(1);
+    bool const has_condition = syntax::in_range(next, T::integer, T::interpolation_begin) ||
+                               (syntax::is_name(next) && next != T::word_as) ||
+                               next == T::keyword_not ||
+                               (next == T::paren_open && in.list().spaced(in.token() + 1));
+    return has_condition && (in.kind() == T::word_requires || in.kind() == T::word_ensures ||
+                             in.kind() == T::word_invariant);
 }
 
 /// Returns whether a `.name` on the next line continues the expression. It does not if it begins an

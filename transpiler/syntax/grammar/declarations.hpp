@@ -9,9 +9,8 @@ namespace janus::grammar {
 // reports any mismatch as an error.
 
 struct expect_parameters : expected<Code::P0006, "`(` and the parameters"> {};
-struct expect_variants : expected<Code::P0006, "`{` or `do` and the variants"> {};
-struct expect_body : expected<Code::P0006, "`{` or `do`"> {};
-struct expect_equal : expected<Code::P0006, "`=`"> {};
+struct expect_variants : expected<Code::P0006, "`{` and the variants"> {};
+struct expect_body : expected<Code::P0006, "`{`"> {};
 struct expect_declaration : expected<Code::P0010, "a declaration"> {};
 struct expect_function_body : expected<Code::P0015, "`do` and the body of the function"> {};
 struct expect_field : expected<Code::P0006, "`:` and the type of the field"> {};
@@ -25,42 +24,20 @@ struct items;
 struct terminator : sor<sep, at<block_end>> {};
 struct need_terminator : need<expect_line_end, at<terminator>> {};
 
-template <class Inside> using body = seq<opener_line, do_or_braces<Inside>>;
+template <class Inside> using body = seq<opener_line, enclosed<brace_begin, Inside, brace_end>>;
 
 // -- Annotations, visibility
 
-struct directive_value;
-struct directive_value_list
-    : seq<tok<T::brace_open>, opt<comma_list<directive_value>>, tok<T::brace_close>> {};
-struct directive_value
-    : nested<sor<directive_value_list,
-                 seq<name_token, opt<tok<T::exclamation>>, star<tok<T::plus>, name_token>>,
-                 tok<T::integer, T::floating, T::character, T::string, T::keyword_true,
-                     T::keyword_false, T::keyword_null>>> {};
-struct directive
-    : node<K::directive, name_token,
-           opt<tok<T::colon>, opt<tok<T::colon>>, node<K::directive_value, directive_value>>> {};
-struct directive_end : seq<opt<tok<T::dot>>, tok<T::brace_close>> {};
-inline bool directive_ahead(TokenInput const& in)
-{
-    return in.kind() == T::brace_open && in.kind(1) == T::dot && syntax::is_name(in.kind(2)) &&
-           in.kind(2) != T::word_profile && in.partner(in.token()) != no_token &&
-           in.kind_at(in.partner(in.token()) - 1) == T::dot;
-}
-struct directives : seq<check<directive_ahead>, tok<T::brace_open>, tok<T::dot>,
-                        comma_list<directive>, directive_end> {};
 struct annotation
-    : sor<seq<node<K::annotation, tok<T::at>, any_name, opt<no_space, call_arguments>>, nl>,
-          seq<directives, nl>> {};
-struct visibility
-    : node<K::visibility, sor<tok<T::keyword_pub>, seq<tok<T::word_export>, at<word_token>>>> {};
+    : seq<node<K::annotation, tok<T::at>, any_name, opt<no_space, call_arguments>>, nl> {};
+struct visibility : node<K::visibility, tok<T::keyword_pub>> {};
 
 // -- Functions
 
 struct parameter_name : sor<name, seq<at<word_token, tok<T::colon>>, any_name>> {};
 struct parameter_modifiers
-    : seq<opt<tok<T::word_comptime, T::word_mut>, at<sor<word_token, tok<T::ampersand, T::star>>>>,
-          opt<sor<seq<tok<T::ampersand>, opt<tok<T::word_mut>, at<word_token>>>, tok<T::star>>>> {};
+    : seq<opt<tok<T::word_comptime, T::word_mut>, at<sor<word_token, tok<T::ampersand>>>>,
+          opt<tok<T::ampersand>, opt<tok<T::word_mut>, at<word_token>>>> {};
 struct parameter_parts : seq<parameter_modifiers, parameter_name, opt<colon_type>,
                              opt<tok<T::equal>, nl, need_expression>> {};
 struct parameter : node<K::parameter, star<annotation>, parameter_parts> {};
@@ -74,13 +51,9 @@ struct need_parameters : need<expect_parameters, parameters> {};
 
 struct generic_parameter
     : node<K::generic_parameter, name_token, opt<tok<T::colon>, type, star<tok<T::plus>, type>>> {};
-struct generics
-    : node<K::generics, sor<seq<square_open, comma_list<generic_parameter>, square_close>,
-                            seq<tok<T::less>, comma_list<generic_parameter>, tok<T::greater>>>> {};
+struct generics : node<K::generics, square_open, comma_list<generic_parameter>, square_close> {};
 
-struct return_type
-    : node<K::return_type, sor<seq<nl, tok<T::arrow>, need_type>,
-                               seq<at<tok<T::exclamation, T::question, T::square_open>>, type>>> {};
+struct return_type : node<K::return_type, nl, tok<T::arrow>, need_type> {};
 struct function_name
     : node<K::function_name, sor<seq<name_token, star<tok<T::dot>, word_token>>,
                                  seq<word_token, at<tok<T::paren_open, T::square_open>>>>> {};
@@ -93,28 +66,28 @@ inline bool function_clause_ahead(TokenInput const& in)
            kind == T::word_ensures;
 }
 struct function_clause
-    : sor<seq<check<function_clause_ahead>, nl,
-              sor<node<K::clause_with, tok<T::keyword_with>, need<expect_name, name>,
-                       opt<tok<T::keyword_where>, need_head_expression>>,
-                  node<K::clause_where, tok<T::keyword_where>,
-                       need<expect_name, comma_list<bound>>>,
-                  node<K::contract, tok<T::word_requires, T::word_ensures>, need_head_expression>>>,
-          directives> {};
+    : seq<check<function_clause_ahead>, nl,
+          sor<node<K::clause_with, tok<T::keyword_with>, need<expect_name, name>,
+                   opt<tok<T::keyword_where>, need_head_expression>>,
+              node<K::clause_where, tok<T::keyword_where>, need<expect_name, comma_list<bound>>>,
+              node<K::contract, tok<T::word_requires, T::word_ensures>, need_head_expression>>> {};
 inline bool function_body_ahead(TokenInput const& in)
 {
-    return syntax::opens_block(in.kind_at(in.after_newline()));
+    return in.kind_at(in.after_newline()) == T::keyword_do;
 }
-struct function_head : seq<opt<tok<T::keyword_async>>, tok<T::keyword_func, T::keyword_fn>,
-                           need<expect_name, function_name>> {};
+struct function_head
+    : seq<opt<tok<T::keyword_async>>, tok<T::keyword_func>, need<expect_name, function_name>> {};
 struct function_signature : seq<opt<generics>, need_parameters, opt<return_type>> {};
 /// In a trait, signatures may follow each other on one line.
 inline bool next_function_ahead(TokenInput const& in)
 {
-    return in.kind() == T::keyword_func || in.kind() == T::keyword_fn;
+    return in.kind() == T::keyword_func;
 }
 inline bool function_end_ahead(TokenInput const& in)
 {
-    return function_body_ahead(in) || statement_end_ahead(in) || next_function_ahead(in);
+    bool const has_brace_below = in.kind() == T::newline && in.kind(1) == T::brace_open;
+    return function_body_ahead(in) || (statement_end_ahead(in) && !has_brace_below) ||
+           next_function_ahead(in);
 }
 /// Returns whether the line ends without `do` although an indented body follows. An indented
 /// function does not count, because the first signature of a trait may share the line of its brace.
@@ -151,8 +124,8 @@ inline bool function_ahead(TokenInput const& in)
     }
     auto const kind = in.kind_at(index);
     auto const next = in.kind_at(index + 1);
-    return (kind == T::keyword_func || kind == T::keyword_fn) && next != T::paren_open &&
-           next != T::colon && next != T::comma && next != T::equal;
+    return kind == T::keyword_func && next != T::paren_open && next != T::colon &&
+           next != T::comma && next != T::equal;
 }
 struct method : node<K::declaration, star<annotation>, opt<visibility>, check<function_ahead>,
                      function_declaration> {};
@@ -182,9 +155,8 @@ struct record_payload
            enclosed<brace_open, star<not_at<arms_end>, field_required, opt<tok<T::comma>>, nl>,
                     brace_end>> {};
 struct variant_value : seq<tok<T::equal>, nl, need_expression> {};
-struct variant_type : seq<tok<T::colon>, need_type> {};
 struct variant : node<K::variant, star<annotation>, name,
-                      opt<sor<tuple_payload, record_payload, variant_value, variant_type>>> {};
+                      opt<sor<tuple_payload, record_payload, variant_value>>> {};
 struct expect_variant : expected<Code::P0004, "a variant"> {};
 struct expect_variant_end : expected<Code::P0001, "`,`, a new line or the end of the variants"> {};
 inline bool after_variant(TokenInput const& in)
@@ -210,13 +182,8 @@ struct need_variants : need<expect_variants, variants_body> {};
 
 struct enum_declaration : node<K::variants, tok<T::keyword_enum>, need<expect_name, name>,
                                opt<generics>, need_variants> {};
-struct union_declaration : node<K::variants, tok<T::keyword_union>, need<expect_name, name>,
-                                opt<generics>, need_variants> {};
-struct message_declaration
-    : node<K::variants, tok<T::word_message>, name, opt<generics>, need_variants> {};
-/// `error e` and `flags x` may be command calls, so this rule can backtrack until the body opens.
-struct error_declaration
-    : node<K::variants, tok<T::word_error, T::word_flags>, name, opt<generics>, variants_body> {};
+struct message_declaration : node<K::variants, tok<T::word_message, T::word_error, T::word_flags>,
+                                  not_at<tok<T::word_as>>, name, opt<generics>, need_variants> {};
 
 // -- Traits, types
 
@@ -234,19 +201,16 @@ struct impl_declaration : node<K::impl, tok<T::keyword_impl>, opt<generics>, nee
                                opt<node<K::impl_for, tok<T::keyword_for>, need_type>>,
                                need<expect_body, methods_body>> {};
 
-struct aggregate_struct
-    : node<K::structure, tok<T::keyword_struct>, body<seq<nl, star<struct_member>>>> {};
-struct aggregate_enum : node<K::variants, tok<T::keyword_enum>, variants_body> {};
 struct alias_declaration
-    : node<K::alias, tok<T::word_type>, name, opt<generics>, need<expect_equal, tok<T::equal>>, nl,
+    : node<K::alias, tok<T::word_type>, name, opt<generics>, need_equal,
            opt<tok<T::word_unique>,
                at<sor<word_token, tok<T::square_open, T::paren_open, T::question>>>>,
-           sor<aggregate_struct, aggregate_enum, need_type>, at<need_terminator>> {};
+           need_type, at<need_terminator>> {};
 
 struct extern_name : seq<tok<T::equal>, nl, need<expect_string, node<K::literal, tok<T::string>>>> {
 };
 struct extern_function
-    : node<K::function, tok<T::keyword_func, T::keyword_fn>, function_name, function_signature> {};
+    : node<K::function, tok<T::keyword_func>, function_name, function_signature> {};
 struct extern_declaration
     : node<K::external, tok<T::keyword_extern>,
            need<expect_declaration,
@@ -254,9 +218,9 @@ struct extern_declaration
                     seq<tok<T::keyword_enum>, name, opt<extern_name>, variants_body>>>,
            opt<extern_name>, at<need_terminator>> {};
 
-struct test_declaration : node<K::test, tok<T::word_test, T::word_spec>,
-                               node<K::literal, tok<T::string, T::string_multi_line>>, opener_line,
-                               check<block_ahead>, block> {};
+struct test_declaration : node<K::test, tok<T::word_test>,
+                               node<K::literal, tok<T::string, T::string_multi_line>>, need_block> {
+};
 struct namespace_declaration : node<K::namespace_, tok<T::word_namespace>, name, opener_line,
                                     enclosed<brace_begin, seq<seps, items>, brace_end>> {};
 
@@ -265,30 +229,25 @@ struct namespace_declaration : node<K::namespace_, tok<T::word_namespace>, name,
 inline bool declaration_ahead(TokenInput const& in)
 {
     return declaration_word(in.kind()) || in.kind() == T::keyword_async ||
-           in.kind() == T::word_flags || in.kind() == T::word_spec;
+           in.kind() == T::word_flags;
 }
 struct async_function : seq<check<function_ahead>, function_declaration> {};
-struct declaration_core
-    : seq<check<declaration_ahead>,
-          sor<async_function, struct_declaration, enum_declaration, union_declaration,
-              message_declaration, error_declaration, trait_declaration, impl_declaration,
-              alias_declaration, actor_declaration, supervisor_declaration, extern_declaration,
-              test_declaration, namespace_declaration>> {};
+struct declaration_core : seq<check<declaration_ahead>,
+                              sor<async_function, struct_declaration, enum_declaration,
+                                  message_declaration, trait_declaration, impl_declaration,
+                                  alias_declaration, actor_declaration, supervisor_declaration,
+                                  extern_declaration, test_declaration, namespace_declaration>> {};
 
-/// Returns whether an annotation, a directive, `pub` or `export` comes next.
+/// Returns whether an annotation or `pub` comes next.
 inline bool modified_declaration_ahead(TokenInput const& in)
 {
-    return in.kind() == T::at || directive_ahead(in) || in.kind() == T::keyword_pub ||
-           in.kind() == T::word_export;
+    return in.kind() == T::at || in.kind() == T::keyword_pub;
 }
 struct modified_declaration
     : seq<check<modified_declaration_ahead>, star<annotation>, opt<visibility>, declaration_core> {
 };
 /// A public binding such as `pub const limit = 3`. The builder rejects other statements here.
-struct exported_binding
-    : seq<tok<T::word_export>, at<tok<T::keyword_let, T::keyword_const, T::keyword_var>>> {};
-struct public_statement
-    : node<K::misplaced_modifier, sor<tok<T::keyword_pub>, exported_binding>, statement> {};
+struct public_statement : node<K::misplaced_modifier, tok<T::keyword_pub>, statement> {};
 /// Detects `@was`, which may precede any statement. Any other `@name(…)` may be an expression.
 inline bool former_name_ahead(TokenInput const& in)
 {
@@ -310,12 +269,7 @@ struct declaration : sor<node<K::declaration, sor<modified_declaration, declarat
 
 // -- Receive
 
-struct expect_arm : expected<Code::P0001, "a `receive` arm"> {};
-struct receive_arm
-    : node<K::receive_arm, star<annotation>,
-           sor<seq<tok<T::bar>, need<expect_pattern, pattern>, opt<guard_clause>, need_arrow_body>,
-               seq<pattern, opt<guard_clause>, tok<T::fat_arrow, T::arrow>, nl,
-                   need<expect_arm_body, arm_body>>>> {};
+struct receive_arm : node<K::receive_arm, star<annotation>, arm> {};
 inline bool after_ahead(TokenInput const& in)
 {
     auto const next = in.kind(1);
@@ -324,10 +278,9 @@ inline bool after_ahead(TokenInput const& in)
 }
 struct receive_end : sor<arms_end, check<after_ahead>> {};
 struct receive_arms
-    : star<not_at<receive_end>,
-           recovering<K::error_arm, arm_recovery, need<expect_arm, receive_arm>>, arm_end> {};
+    : star<not_at<receive_end>, recovering<K::error_arm, arm_recovery, receive_arm>, arm_end> {};
 struct after_clause : node<K::after, check<after_ahead>, tok<T::word_after>, need_head_expression,
-                           sor<arrow_body, block, need_arrow_body>, seps> {};
+                           arrow_body, seps> {};
 
 /// Statements that may be followed by `after`.
 struct receive_body {
@@ -366,8 +319,8 @@ inline bool receive_arms_ahead(TokenInput const& in)
     return kind == T::bar || kind == T::at || arm_at(in, index);
 }
 struct receive_with_arms
-    : seq<check<receive_arms_ahead>, do_or_braces<seq<seps, receive_arms, opt<after_clause>>>> {};
-struct receive_with_body : seq<opt<name>, do_or_braces<seq<receive_body, opt<after_clause>>>> {};
+    : seq<check<receive_arms_ahead>, do_end<seq<seps, receive_arms, opt<after_clause>>>> {};
+struct receive_with_body : seq<opt<name>, do_end<seq<receive_body, opt<after_clause>>>> {};
 inline bool receive_ahead(TokenInput const& in)
 {
     auto const next = in.kind(1);
@@ -375,7 +328,7 @@ inline bool receive_ahead(TokenInput const& in)
            (opener_at(in, 1) || (syntax::is_name(next) && syntax::opens_block(in.kind(2))));
 }
 struct receive : node<K::receive, check<receive_ahead>, tok<T::word_receive>, opener_line,
-                      sor<receive_with_arms, receive_with_body>> {};
+                      need<expect_block, sor<receive_with_arms, receive_with_body>>> {};
 
 // -- Actors
 
@@ -383,7 +336,7 @@ struct expect_member : expected<Code::P0010, "a field, a hook, a function or `re
 
 inline bool hook_kind(TokenKind kind)
 {
-    return kind == T::word_init || (T::word_on_activate <= kind && kind <= T::word_on_tick);
+    return syntax::in_range(kind, T::word_on_activate, T::word_on_tick);
 }
 inline bool hook_ahead(TokenInput const& in)
 {
@@ -484,21 +437,18 @@ inline bool receive_was_seen(TokenInput const& in)
 struct shared_end : node<K::shared_end, check<receive_was_seen>> {};
 /// `do … end`, where the `end` may be that of the `receive`.
 struct actor_do_body : enclosed<do_open, actor_members, sor<seq<seps, keyword_end>, shared_end>> {};
-struct actor_brace_body : enclosed<brace_begin, actor_members, seq<seps, brace_end>> {};
 
 struct actor_clause
     : node<K::actor_clause, nl, tok<T::word_implements, T::word_does, T::keyword_with>, nl,
            need_type, star<comma, need_type>> {};
 struct actor_declaration
     : node<K::actor, tok<T::word_actor, T::word_grain>, name, opt<generics>, opt<parameters>,
-           star<actor_clause>, nl, need<expect_body, sor<actor_brace_body, actor_do_body>>> {};
+           star<actor_clause>, nl, need<expect_block, actor_do_body>> {};
 
 // -- Supervisors
 
 struct expect_child : expected<Code::P0010, "a child, an option or a function"> {};
-struct option_value : sor<seq<tok<T::colon>, any_name>, head_expression> {};
-struct option
-    : node<K::option, any_name, tok<T::colon>, nl, need<expect_expression, option_value>> {};
+struct option : node<K::option, any_name, tok<T::colon>, nl, need_head_expression> {};
 /// Reports an option that lacks its colon, such as `max_restarts 5` or `strategy = one_for_one`.
 struct option_without_colon {
     using rule_t = option_without_colon;
@@ -513,15 +463,10 @@ struct option_without_colon {
         throw SyntaxError{Code::P0006, in.token() + 1, no_token, "`:`", in.token()};
     }
 };
-struct rfc_child_arguments
-    : with_commas<Commas::in_list,
-                  enclosed<paren_open, seq<type, star<comma, expression>>, paren_close>> {};
-struct child
-    : node<K::child, tok<T::word_child>,
-           sor<rfc_child_arguments, seq<node<K::path, name_token, star<tok<T::dot>, word_token>>,
-                                        opt<node<K::generic_arguments, generic_arguments>>,
-                                        opt<node<K::call, call_arguments>>>>,
-           star<tok<T::comma>, nl, option>, opt<block>> {};
+struct child : node<K::child, tok<T::word_child>,
+                    need<expect_name, node<K::path, name_token, star<tok<T::dot>, word_token>>>,
+                    opt<node<K::generic_arguments, generic_arguments>>,
+                    opt<node<K::call, call_arguments>>, star<tok<T::comma>, nl, option>> {};
 inline bool child_ahead(TokenInput const& in)
 {
     return in.kind() == T::word_child && in.kind(1) != T::colon;
@@ -542,13 +487,9 @@ struct supervisor_members
            recovering<K::error_member, supervisor_recovery, need<expect_child, supervisor_member>,
                       need<expect_statement_end, supervisor_member_end>>,
            member_end> {};
-struct supervisor_declaration
-    : node<
-          K::supervisor, tok<T::word_supervisor>, name, opt<parameters>,
-          star<tok<T::comma>, nl, option>, nl,
-          need<expect_body, sor<enclosed<do_open, seq<seps, supervisor_members>, keyword_end>,
-                                enclosed<brace_begin, seq<seps, supervisor_members>, brace_end>>>> {
-};
+struct supervisor_declaration : node<K::supervisor, tok<T::word_supervisor>, name, opt<parameters>,
+                                     star<tok<T::comma>, nl, option>, nl,
+                                     need<expect_block, do_end<seq<seps, supervisor_members>>>> {};
 
 // -- Items
 
@@ -558,35 +499,22 @@ struct expect_item : expected<Code::P0010, "a declaration or a statement"> {};
 struct expect_path : expected<Code::P0004, "a module name"> {};
 
 struct profile_directive
-    : sor<node<K::profile, tok<T::brace_open>, tok<T::dot>, tok<T::word_profile>, tok<T::colon>,
-               opt<tok<T::colon>>, node<K::directive_value, directive_value>,
-               star<tok<T::comma>, directive>, opt<tok<T::comma>>, opt<tok<T::dot>>,
-               tok<T::brace_close>>,
-          node<K::profile, tok<T::word_profile>, tok<T::colon>,
-               node<K::directive_value, name_token, opt<tok<T::exclamation>>>, at<terminator>>> {};
+    : node<K::profile, tok<T::brace_open>, tok<T::dot>, tok<T::word_profile>, tok<T::colon>,
+           node<K::name, name_token, opt<tok<T::exclamation>>>, tok<T::dot>, tok<T::brace_close>> {
+};
 
-struct dotted_path : node<K::path, name_token, star<tok<T::dot, T::colon_colon>, word_token>> {};
+struct dotted_path : node<K::path, name_token, star<tok<T::dot>, word_token>> {};
 struct string_path : node<K::literal, tok<T::string>> {};
-struct module_clause
-    : seq<name_token, opt<name_token>, tok<T::brace_open>, nl,
-          star<opt<tok<T::dot>>, name_token, opt<tok<T::comma>>, nl>, tok<T::brace_close>, nl> {};
-struct module_declaration
-    : sor<node<K::module, tok<T::word_module>, sor<string_path, dotted_path>,
-               opt<tok<T::brace_open>, nl, star<module_clause>, tok<T::brace_close>>,
-               at<terminator>>,
-          node<K::module, tok<T::word_package>, dotted_path, at<terminator>>> {};
+struct module_declaration : node<K::module, tok<T::word_module>, dotted_path, need_terminator> {};
 
 struct alias_name : opt<tok<T::word_as>, name> {};
-struct import_item
-    : node<K::import, tok<T::keyword_import>, need<expect_path, sor<string_path, dotted_path>>,
-           alias_name, need_terminator> {};
-struct use_path : node<K::path, name_token, star<tok<T::dot, T::colon_colon>, word_token>> {};
+struct import_item : node<K::import, tok<T::keyword_import>, need<expect_path, dotted_path>,
+                          alias_name, need_terminator> {};
 struct use_names : node<K::use_names, tok<T::dot>, tok<T::brace_open>, nl, comma_list<name>,
                         opt<tok<T::comma>>, nl, tok<T::brace_close>> {};
 struct use_item
-    : sor<node<K::use_foreign, tok<T::word_use>, name, string_path, at<terminator>>,
-          node<K::use, tok<T::word_use>, use_path, opt<use_names>, alias_name, at<terminator>>,
-          node<K::use, tok<T::keyword_using>, use_path, at<terminator>>,
+    : sor<node<K::use_foreign, tok<T::word_use>, name, string_path, need_terminator>,
+          node<K::use, tok<T::word_use>, dotted_path, opt<use_names>, alias_name, need_terminator>,
           node<K::graft, tok<T::word_graft>, name, tok<T::equal>, name, string_path,
                at<terminator>>> {};
 
@@ -595,13 +523,10 @@ inline bool special_item_ahead(TokenInput const& in)
     switch (in.kind()) {
     case T::brace_open:
         return in.kind(1) == T::dot && in.kind(2) == T::word_profile;
-    case T::word_profile:
     case T::word_module:
-    case T::word_package:
     case T::word_use:
     case T::word_graft:
     case T::keyword_import:
-    case T::keyword_using:
         return true;
     default:
         return false;

@@ -1,8 +1,7 @@
 //! Expressions. An `expression` record is a flat list of operands, with their prefixes, suffixes
 //! and tails (such as `catch` and `as`), and the operators between them. The builder applies
 //! precedence, because a rule for each level would cost a stack frame. `Head` is true directly
-//! before a block (after `if`, `while`, `in`, …), where struct literals and trailing blocks need
-//! parentheses.
+//! before a block (after `if`, `while`, `in`, …), where some literals need parentheses.
 #pragma once
 
 #include "syntax/grammar/combinators.hpp"
@@ -21,25 +20,12 @@ struct return_type;
 
 // -- Operators
 
-/// Returns whether the `or` at `index` begins an error handler (`or do`, `or |e|` or `or { |e|`).
-inline bool or_handler_at(TokenInput const& in, std::uint32_t index)
-{
-    ++index;
-    if (in.kind_at(index) == T::newline) {
-        ++index;
-    }
-    auto const kind = in.kind_at(index);
-    return kind == T::keyword_do || kind == T::bar ||
-           (kind == T::brace_open && block_parameters_at(in, index));
-}
-
 /// Returns the number of tokens in the binary operator at `index`, or 0 if there is none. After a
 /// line break, only some operators continue the expression.
 inline std::uint32_t operator_size(TokenInput const& in, std::uint32_t index, bool after_break)
 {
     switch (in.kind_at(index)) {
     case T::keyword_or:
-        return or_handler_at(in, index) ? 0 : 1;
     case T::keyword_and:
     case T::bar_greater:
     case T::question_question:
@@ -98,12 +84,11 @@ struct binary_operator : node<K::binary_operator, binary_operator_tokens> {};
 struct range_operator
     : node<K::range_operator, tok<T::dot_dot, T::dot_dot_less, T::dot_dot_equal>> {};
 
-/// Returns whether the operator may also end another construct, as in `f(Vec<i32>)` or `|n|`. A
-/// missing operand after such an operator is not an error.
+/// Returns whether the operator may also end another construct, as in `|n|`. A missing
+/// operand after such an operator is not an error.
 inline bool operand_may_miss(TokenKind kind)
 {
-    return kind == T::less || kind == T::greater || kind == T::bar || kind == T::ampersand ||
-           kind == T::star;
+    return kind == T::bar || kind == T::ampersand || kind == T::star;
 }
 
 /// The operand after a binary operator. Its absence is an error unless `operand_may_miss` holds.
@@ -171,7 +156,8 @@ inline bool argument_end_ahead(TokenInput const& in)
 }
 struct argument_end : check<argument_end_ahead> {};
 
-/// Detects tuple types that cannot be tuples of values, such as `(String, ?i64)` or `([]u8, bool)`.
+/// Detects tuple types that cannot be tuples of values, such as `(String, ?i64)` or `([]i64,
+/// bool)`.
 inline bool tuple_type_ahead(TokenInput const& in)
 {
     constexpr std::uint32_t max_lookahead = 64;
@@ -272,9 +258,10 @@ struct operator_reference
 
 struct argument_name : seq<any_name, tok<T::colon>, nl> {};
 struct named_argument : seq<at<word_token, tok<T::colon>>, argument_name, need_expression> {};
-struct argument : node<K::argument, sor<seq<tok<T::star_star>, need_expression>,
-                                        seq<check<operator_reference_ahead>, operator_reference>,
-                                        named_argument, value_or_type, operator_reference>> {};
+struct argument : node<K::argument,
+                       sor<seq<tok<T::star_star>, need_expression>,
+                           seq<check<operator_reference_ahead>, operator_reference>, named_argument,
+                           seq<not_at<tok<T::exclamation>>, value_or_type>, operator_reference>> {};
 struct call_arguments : bracketed<paren_open, argument, paren_close> {};
 
 // -- Suffixes
@@ -289,13 +276,14 @@ inline bool chain_dot_ahead(TokenInput const& in)
 }
 struct member : node<K::member, check<chain_dot_ahead>, nl, tok<T::dot, T::question_dot>,
                      sor<word_token, tok<T::integer>>> {};
-struct path_member : node<K::member, tok<T::colon_colon>, word_token> {};
 
-struct slice_step : opt<node<K::slice_step, expression>> {};
+struct slice_step : node<K::slice_step, expression> {};
 /// In `xs[::2]` the lexer sees one token.
-struct slice_part : node<K::slice, sor<seq<tok<T::colon_colon>, slice_step>,
-                                       seq<tok<T::colon>, opt<node<K::slice_end, expression>>,
-                                           opt<tok<T::colon>, slice_step>>>> {};
+struct slice_part
+    : node<K::slice,
+           sor<tok<T::colon_colon>,
+               seq<tok<T::colon>, opt<node<K::slice_end, expression>>, tok<T::colon>>>,
+           slice_step> {};
 struct index_argument
     : node<K::index_argument, sor<seq<value_or_type, opt<slice_part>>, slice_part>> {};
 struct index_suffix
@@ -320,19 +308,10 @@ inline bool line_or_bracket_ends(TokenInput const& in)
 }
 struct plain_suffix
     : sor<member, index_suffix, node<K::dereference, tok<T::dot>, tok<T::star>>,
-          node<K::unwrap, tok<T::dot>, tok<T::question>>, optional_index, path_member,
+          node<K::unwrap, tok<T::dot>, tok<T::question>>, optional_index,
           seq<tok<T::dot>, at<check<line_or_bracket_ends>>, need<expect_member_name, name>>> {};
 
-struct block_parameters;
-struct closure_do;
-struct closure_brace;
-
-struct trailing_do
-    : node<K::trailing_block, at<tok<T::keyword_do>>, not_at<check<closure_do_ahead>>, block> {};
 struct call_suffix : node<K::call, call_arguments> {};
-struct trailing_closure
-    : node<K::trailing_block, sor<seq<check<closure_brace_ahead>, closure_brace>,
-                                  seq<check<closure_do_ahead>, closure_do>>> {};
 
 /// Checks one token to avoid trying every suffix rule, because most operands have no suffix.
 inline bool suffix_ahead(TokenInput const& in)
@@ -343,85 +322,52 @@ inline bool suffix_ahead(TokenInput const& in)
     case T::newline:
     case T::square_open:
     case T::paren_open:
-    case T::colon_colon:
-    case T::brace_open:
-    case T::keyword_do:
         return true;
     default:
         return false;
     }
 }
 
-template <bool Head> struct suffix;
-template <>
-struct suffix<false>
-    : seq<check<suffix_ahead>,
-          sor<seq<call_suffix, opt<trailing_do>>, plain_suffix, trailing_closure>> {};
-template <> struct suffix<true> : seq<check<suffix_ahead>, sor<call_suffix, plain_suffix>> {};
+struct suffix : seq<check<suffix_ahead>, sor<call_suffix, plain_suffix>> {};
 
 // -- Tails
 
 struct simple;
-struct braces;
-struct need_block;
 
-inline bool or_tail_ahead(TokenInput const& in)
-{
-    auto const index = in.after_newline();
-    return in.kind_at(index) == T::keyword_or && or_handler_at(in, index);
-}
 struct error_name : seq<tok<T::bar>, name, tok<T::bar>> {};
-struct or_tail : node<K::or_handler, check<or_tail_ahead>, nl, tok<T::keyword_or>, nl,
-                      sor<seq<error_name, need_block>, block>> {};
-
-inline bool named_block_ahead(TokenInput const& in)
-{
-    return syntax::is_name(in.kind()) &&
-           (in.kind(1) == T::keyword_do ||
-            (in.kind(1) == T::brace_open && in.list().spaced(in.token() + 1)));
-}
-inline bool block_ahead(TokenInput const& in)
-{
-    return in.kind() == T::keyword_do || (in.kind() == T::brace_open && !table_ahead(in));
-}
 template <bool Head>
 struct catch_tail
     : node<K::catch_handler, at<nl, tok<T::keyword_catch>>, nl, tok<T::keyword_catch>,
            need<expect_expression,
-                sor<seq<error_name, sor<seq<check<block_ahead>, block>,
-                                        seq<not_at<tok<T::keyword_do>>, simple>>>,
-                    seq<check<named_block_ahead>, name, not_at<check<table_ahead>>, block>,
-                    seq<check<block_ahead>, block>, expression_in<Head>>>> {};
+                sor<seq<error_name, sor<block, simple>>, block, expression_in<Head>>>> {};
 
-struct context_operand : node<K::expression, nested<primary<true>, star<suffix<true>>>> {};
+struct context_operand : node<K::expression, nested<primary<true>, star<suffix>>> {};
 struct need_context : need<expect_expression, context_operand> {};
 struct with_tail : node<K::with_context, tok<T::keyword_with>, need_context,
                         opt<tok<T::keyword_where>, need_context>> {};
-struct cast_tail : node<K::cast, tok<T::word_as>, need<expect_type, simple_type>> {};
+struct cast_tail : node<K::cast, tok<T::word_as>, need<expect_type, inner_type>> {};
 
 /// Detects a `??` that is written like a suffix, as in `f()??` or `f()?? - 1`. The builder reports
 /// it. Only in forms such as `count??0` is it clear that a fallback follows.
 inline bool doubled_propagation_ahead(TokenInput const& in)
 {
     auto const next = in.kind(1);
-    bool const has_fallback =
-        (syntax::is_name(next) && next != T::word_as && next != T::word_then) ||
-        syntax::in_range(next, T::integer, T::interpolation_begin) || next == T::keyword_true ||
-        next == T::keyword_false || next == T::keyword_return || next == T::keyword_fail ||
-        next == T::keyword_break || next == T::keyword_continue;
+    bool const has_fallback = (syntax::is_name(next) && next != T::word_as) ||
+                              syntax::in_range(next, T::integer, T::interpolation_begin) ||
+                              next == T::keyword_true || next == T::keyword_false ||
+                              next == T::keyword_return || next == T::keyword_fail ||
+                              next == T::keyword_break || next == T::keyword_continue;
     return !in.list().spaced(in.token()) && !has_fallback;
 }
 /// A `?` and the suffixes of its value, as in `rows()?[0]`. A bracket must touch the `?`.
-template <bool Head>
 struct propagation : seq<node<K::propagate, tok<T::question, T::question_question>>,
-                         opt<sor<no_space, at<tok<T::newline>>>, star<suffix<Head>>>> {};
+                         opt<sor<no_space, at<tok<T::newline>>>, star<suffix>>> {};
 
 inline bool tail_ahead(TokenInput const& in)
 {
     switch (in.kind()) {
     case T::newline:
-        return in.kind(1) == T::keyword_or || in.kind(1) == T::keyword_catch;
-    case T::keyword_or:
+        return in.kind(1) == T::keyword_catch;
     case T::keyword_catch:
     case T::keyword_with:
     case T::word_as:
@@ -434,8 +380,7 @@ inline bool tail_ahead(TokenInput const& in)
     }
 }
 template <bool Head>
-struct tail : seq<check<tail_ahead>,
-                  sor<or_tail, catch_tail<Head>, with_tail, cast_tail, propagation<Head>>> {};
+struct tail : seq<check<tail_ahead>, sor<catch_tail<Head>, with_tail, cast_tail, propagation>> {};
 
 // -- Prefixes and operands
 
@@ -448,12 +393,11 @@ inline bool comptime_ahead(TokenInput const& in)
             next == T::at || (next == T::square_open && in.list().spaced(in.token() + 1)));
 }
 struct prefix_operator
-    : node<K::prefix_operator, sor<tok<T::minus, T::exclamation, T::tilde, T::keyword_not,
-                                       T::keyword_try, T::keyword_await>,
-                                   seq<tok<T::ampersand>, opt<tok<T::word_mut>>>,
-                                   seq<check<comptime_ahead>, tok<T::word_comptime>>>> {};
+    : node<K::prefix_operator,
+           sor<tok<T::minus, T::tilde>, seq<tok<T::ampersand>, opt<tok<T::word_mut>>>,
+               seq<check<comptime_ahead>, tok<T::word_comptime>>>> {};
 
-/// Returns whether a comma continues `spawn X, a` or `print a, b`, instead of separating the
+/// Returns whether a comma continues `spawn X, node: n`, instead of separating the
 /// elements of a list or two arms.
 inline bool free_comma_ahead(TokenInput const& in)
 {
@@ -474,20 +418,17 @@ struct free_comma : seq<check<free_comma_ahead>, comma> {};
 
 /// The `node: "b"` in `spawn Worker(1), node: "b"`. The checker reports any other name.
 struct spawn_option : node<K::spawn_option, named_argument> {};
-struct spawn_body
-    : sor<seq<check<block_ahead>, block>,
-          seq<need_expression, star<free_comma, sor<spawn_option, need_expression>>>> {};
-struct spawn
-    : node<K::spawn, sor<seq<tok<T::keyword_spawn>, opt<tok<T::keyword_async>>, spawn_body>,
-                         seq<tok<T::keyword_async>, not_at<tok<T::keyword_func, T::keyword_fn>>,
-                             spawn_body>>> {};
+struct spawn : node<K::spawn,
+                    sor<tok<T::keyword_spawn>,
+                        seq<tok<T::keyword_async>, not_at<tok<T::keyword_func, T::keyword_fn>>>>,
+                    sor<block, seq<not_at<tok<T::keyword_async>>, need_expression,
+                                   star<free_comma, spawn_option>>>> {};
 
-/// `try`, `await` and `not` always begin an operand, so a missing operand after them is an error.
-struct prefix_word
-    : node<K::prefix_operator, tok<T::keyword_try, T::keyword_await, T::keyword_not>> {};
+/// `await` and `not` always begin an operand, so a missing operand after them is an error.
+struct prefix_word : node<K::prefix_operator, tok<T::keyword_await, T::keyword_not>> {};
 template <bool Head>
 struct operand : sor<seq<check<comptime_ahead>, prefix_operator, nested<operand<Head>>>,
-                     seq<primary<Head>, star<suffix<Head>>, star<tail<Head>>>, spawn,
+                     seq<primary<Head>, star<suffix>, star<tail<Head>>>, spawn,
                      seq<prefix_word, need<expect_expression, nested<operand<Head>>>>,
                      seq<prefix_operator, nested<operand<Head>>>> {};
 

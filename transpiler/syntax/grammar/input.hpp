@@ -155,7 +155,7 @@ public:
     std::uint32_t misplaced_opening = no_token;
     bool receive_seen = false; ///< The members of an actor with a `receive` are being read.
     bool in_receive_body = false;
-    Commas commas = Commas::free; ///< The meaning of a comma at the end of a `spawn` or a command.
+    Commas commas = Commas::free; ///< The meaning of a comma at the end of a `spawn`.
 
 private:
     TokenList const& list_;
@@ -197,7 +197,6 @@ inline bool declaration_word(TokenKind kind)
     case T::keyword_fn:
     case T::keyword_struct:
     case T::keyword_enum:
-    case T::keyword_union:
     case T::keyword_trait:
     case T::keyword_impl:
     case T::keyword_extern:
@@ -214,7 +213,6 @@ inline bool declaration_word(TokenKind kind)
     case T::word_use:
     case T::word_module:
     case T::word_namespace:
-    case T::word_export:
         return true;
     default:
         return false;
@@ -240,7 +238,6 @@ inline bool foreign_declaration_ahead(TokenInput const& in)
     case T::keyword_func:
     case T::keyword_fn:
     case T::keyword_pub:
-    case T::word_export:
         return false;
     default:
         return in.list().first_on_line(in.token()) && declaration_at(in, in.token());

@@ -6,10 +6,10 @@
 
 namespace janus::grammar {
 
-struct expect_block : expected<Code::P0006, "`do` or `{`"> {};
+struct expect_block : expected<Code::P0006, "`do`"> {};
 struct expect_arrow : expected<Code::P0006, "`=>`"> {};
 struct expect_name : expected<Code::P0004, "a name"> {};
-struct expect_branch : expected<Code::P0006, "`do`, `then` or `{` after the condition"> {};
+struct expect_branch : expected<Code::P0006, "`do` after the condition"> {};
 struct expect_arm_body : expected<Code::P0002, "the body of this arm"> {};
 
 struct simple_post;
@@ -27,41 +27,14 @@ using brace_end = tok<T::brace_close>;
 /// The opening of a block may begin the next line.
 inline bool opener_line_ahead(TokenInput const& in)
 {
-    return in.kind() == T::newline &&
-           (syntax::opens_block(in.kind(1)) || in.kind(1) == T::word_then);
+    return in.kind() == T::newline && syntax::opens_block(in.kind(1));
 }
 struct opener_line : opt<check<opener_line_ahead>, nl> {};
-/// A body in `do … end` or in braces whose content is not just a list of statements.
-template <class Inner>
-using do_or_braces =
-    sor<enclosed<brace_begin, Inner, brace_end>, enclosed<do_open, Inner, keyword_end>>;
+template <class Inner> using do_end = enclosed<do_open, Inner, keyword_end>;
 
 // -- Blocks
 
-struct expect_bar : expected<Code::P0006, "`|` after the parameters"> {};
-struct block_parameter
-    : node<K::closure_parameter, single_pattern, opt<tok<T::colon>, closure_parameter_type>> {};
-struct block_parameters
-    : node<K::closure_parameters,
-           sor<tok<T::bar_bar>,
-               seq<tok<T::bar>, opt<comma_list<block_parameter>>, need<expect_bar, tok<T::bar>>>>> {
-};
-
-inline bool parameters_ahead(TokenInput const& in)
-{
-    auto const kind = in.kind_at(in.after_newline());
-    return kind == T::bar || kind == T::bar_bar;
-}
-/// A line that begins with `|` after `do` may be the first arm of something, never parameters.
-inline bool block_parameters_ahead(TokenInput const& in)
-{
-    return parameters_ahead(in) && !(in.kind() == T::newline && arm_at(in, in.token() + 2));
-}
-struct optional_parameters : opt<check<block_parameters_ahead>, nl, block_parameters> {};
-struct block
-    : node<K::block, sor<enclosed<do_open, seq<optional_parameters, statements>, keyword_end>,
-                         enclosed<brace_begin, seq<optional_parameters, statements>, brace_end>>> {
-};
+struct block : node<K::block, do_end<statements>> {};
 struct need_block : need<expect_block, opener_line, block> {};
 inline bool line_ends(TokenInput const& in)
 {
@@ -72,40 +45,31 @@ struct loop_block
     : need<expect_block, sor<seq<opener_line, block>,
                              node<K::block, enclosed<missing_opening<expect_block, line_ends>,
                                                      statements, keyword_end>>>> {};
-struct block_or_line_end : at<tok<T::keyword_do, T::brace_open, T::newline>> {};
+struct block_or_line_end : at<tok<T::keyword_do, T::newline>> {};
 template <class... Rules>
 using loop_head =
     recovering<K::error_head, head_recovery, Rules..., need<expect_block, block_or_line_end>>;
-/// Blocks without parameters, for positions where a `{` could also begin a table.
-struct do_block : node<K::block, enclosed<do_open, statements, keyword_end>> {};
-struct braces : node<K::block, not_at<check<table_ahead>>, not_at<check<closure_brace_ahead>>,
-                     enclosed<brace_begin, statements, brace_end>> {};
-/// The braces after a condition or `else`. They always form a block, whose value may be a closure.
-struct branch_braces
-    : node<K::block, not_at<check<table_ahead>>, enclosed<brace_begin, statements, brace_end>> {};
-struct arm_body
-    : sor<do_block, braces, while_statement, for_statement, using_statement, with_statement,
-          annotated_arm_body, seq<not_at<do_open>, with_commas<Commas::in_arm, simple_post>>> {};
+struct arm_body : sor<block, while_statement, for_statement, using_statement, with_statement,
+                      annotated_arm_body, with_commas<Commas::in_arm, simple_post>> {};
 
 // -- Closures
 
 struct closure_parameters;
 struct assign_operator;
-struct need_right_value;
 
-struct closure_do
-    : node<K::closure, enclosed<do_open, seq<block_parameters, statements>, keyword_end>> {};
-struct closure_brace
-    : node<K::closure, enclosed<brace_begin, seq<nl, block_parameters, statements>, brace_end>> {};
+struct expect_bar : expected<Code::P0006, "`|` after the parameters"> {};
+struct bar_parameter
+    : node<K::closure_parameter, single_pattern, opt<tok<T::colon>, closure_parameter_type>> {};
+struct bar_parameters
+    : node<K::closure_parameters,
+           sor<tok<T::bar_bar>,
+               seq<tok<T::bar>, opt<comma_list<bar_parameter>>, need<expect_bar, tok<T::bar>>>>> {};
 /// A closure such as `|x| x + 1`. Its body may also be an assignment, as in `|x| sum += x`.
 struct closure_bar
-    : node<
-          K::closure, at<tok<T::bar, T::bar_bar>>, block_parameters,
-          sor<do_block, braces, seq<need_expression, opt<assign_operator, nl, need_right_value>>>> {
-};
-/// This rule must be able to backtrack, because `fn(i64) -> i64` among arguments is a type.
-struct closure_func : node<K::closure, tok<T::keyword_func, T::keyword_fn>, closure_parameters,
-                           opt<return_type>, block> {};
+    : node<K::closure, bar_parameters,
+           sor<block, seq<need_expression, opt<assign_operator, nl, need_expression>>>> {};
+struct closure_func
+    : node<K::closure, tok<T::keyword_func>, closure_parameters, opt<return_type>, block> {};
 
 // -- `if`
 
@@ -114,71 +78,58 @@ struct condition : node<K::condition, sor<seq<tok<T::keyword_let>, need<expect_p
                                           head_expression>> {};
 
 struct branch : node<K::block, statements> {};
-struct else_if;
-struct else_if_braces;
-struct diverge;
-
-struct else_do_branch
-    : node<K::else_branch, tok<T::keyword_else>, not_at<tok<T::keyword_if>>, opt<do_open>, branch> {
-};
-struct if_do_form : enclosed<tok<T::keyword_do, T::word_then>,
-                             seq<branch, star<else_if>, opt<else_do_branch>>, keyword_end> {};
-struct else_final
-    : node<K::else_branch, tok<T::keyword_else>, opener_line, sor<do_block, branch_braces>> {};
-struct flat_branch
-    : sor<seq<node<K::flat_branch, node<K::expression, diverge>>,
-              opt<node<K::else_branch, tok<T::keyword_else>, need_expression>>>,
-          seq<node<K::flat_branch, not_at<tok<T::brace_open, T::keyword_do, T::word_then>>,
-                   expression>,
-              tok<T::keyword_else>, node<K::else_branch, need_expression>>> {};
-
 struct if_condition : recovering<K::error_head, head_recovery, need<expect_expression, condition>> {
 };
-struct if_form;
-struct more_statements;
-/// In the `do` form a chained `else if` needs no `end` of its own.
-struct else_if : node<K::else_if, tok<T::keyword_else>, tok<T::keyword_if>, if_condition,
-                      need<expect_branch, opener_line,
-                           sor<seq<tok<T::keyword_do, T::word_then>, branch>,
-                               seq<if_form, node<K::block, more_statements>>>>> {};
-/// An `else if` after a branch that is already closed. The chain is parsed as a list rather than
-/// recursively, so that it may be long.
-struct else_if_closed;
-struct else_if_braces : node<K::else_if, nl, tok<T::keyword_else>, nl, tok<T::keyword_if>,
-                             if_condition, need<expect_branch, opener_line, else_if_closed>> {};
-struct else_if_line : seq<at<tok<T::keyword_else>, tok<T::keyword_if>>, else_if_braces> {};
-struct if_without_do : enclosed<missing_opening<expect_branch, line_ends>,
-                                seq<branch, star<else_if>, opt<else_do_branch>>, keyword_end> {};
-struct if_form
-    : sor<seq<branch_braces, star<else_if_braces>, opt<nl, else_final>>,
-          seq<if_do_form, star<else_if_line>, opt<else_final>>, flat_branch, if_without_do> {};
-struct else_if_closed : sor<branch_braces, if_do_form, flat_branch> {};
-struct if_expression : node<K::if_expression, tok<T::keyword_if>, if_condition,
-                            need<expect_branch, opener_line, if_form>> {};
+/// Rejects `else do`, and an `else` after an `end` that begins its line. Both would otherwise
+/// parse, and pair the following `end`s with other blocks than their author expects.
+struct else_word {
+    using rule_t = else_word;
+    using subs_t = pegtl::empty_list;
+    [[nodiscard]] static bool match(TokenInput& in)
+    {
+        if (in.kind() != T::keyword_else) {
+            return false;
+        }
+        auto const before = in.token() - 1;
+        if (in.kind_at(before) == T::keyword_end && in.list().first_on_line(before)) {
+            throw SyntaxError{Code::P0001, in.token(), no_token, "the end of the statement"};
+        }
+        if (in.kind(1) == T::keyword_do) {
+            throw SyntaxError{Code::P0003, in.token() + 1, no_token, "a statement"};
+        }
+        in.bump();
+        return true;
+    }
+};
+/// The chain is parsed as a list rather than recursively, so that it may be long.
+struct else_if
+    : node<K::else_if, else_word, tok<T::keyword_if>, if_condition,
+           need<expect_branch,
+                sor<seq<opener_line, do_open>, missing_opening<expect_branch, line_ends>>>,
+           branch> {};
+struct branches : seq<branch, star<else_if>, opt<node<K::else_branch, else_word, branch>>> {};
+struct if_expression
+    : node<K::if_expression, tok<T::keyword_if>, if_condition,
+           need<expect_branch,
+                sor<seq<opener_line, do_end<branches>>,
+                    enclosed<missing_opening<expect_branch, line_ends>, branches, keyword_end>>>> {
+};
 
 // -- `match`
 
-struct guard_clause : node<K::guard, tok<T::keyword_when, T::keyword_if>, need_head_expression> {};
-struct arrow : tok<T::fat_arrow, T::arrow> {};
+struct guard_clause : node<K::guard, tok<T::keyword_when>, need_head_expression> {};
 inline bool arm_on_next_line(TokenInput const& in)
 {
     return in.kind() == T::newline && arm_with(in, in.token() + 1, T::fat_arrow);
 }
-struct arrow_body
-    : seq<arrow, need<expect_arm_body, not_at<check<arm_on_next_line>>, nl, arm_body>> {};
-struct need_arrow_body : need<expect_arrow, arrow_body> {};
+struct arrow_body : seq<need<expect_arrow, tok<T::fat_arrow>>,
+                        need<expect_arm_body, not_at<check<arm_on_next_line>>, nl, arm_body>> {};
 
-inline bool case_ahead(TokenInput const& in)
-{
-    auto const next = in.kind(1);
-    return in.kind() == T::word_case && next != T::fat_arrow && next != T::arrow && next != T::bar;
-}
-struct case_arm
-    : node<K::match_arm, check<case_ahead>, tok<T::word_case>, need<expect_pattern, pattern>,
-           opt<guard_clause>, sor<arrow_body, do_block, braces, need_arrow_body>> {};
-struct bare_arm : node<K::match_arm, opt<tok<T::bar>>, need<expect_pattern, pattern>,
-                       opt<guard_clause>, need_arrow_body> {};
-struct arm_end : seq<opt<tok<T::comma>>, seps> {};
+struct expect_arm : expected<Code::P0001, "`|` and a pattern"> {};
+struct arm : seq<need<expect_arm, tok<T::bar>>, need<expect_pattern, pattern>, opt<guard_clause>,
+                 arrow_body> {};
+/// A comma separates two arms on one line.
+struct arm_end : sor<seq<tok<T::comma>, at<tok<T::bar, T::at, T::word_after>>>, seps> {};
 inline bool arms_end_ahead(TokenInput const& in)
 {
     bool const end = in.kind() == T::keyword_end && in.kind(1) != T::colon;
@@ -187,25 +138,23 @@ inline bool arms_end_ahead(TokenInput const& in)
 }
 struct arms_end : check<arms_end_ahead> {};
 struct match_arm : seq<not_at<arms_end>,
-                       recovering<K::error_arm, arm_recovery, sor<case_arm, bare_arm>>, arm_end> {};
+                       recovering<K::error_arm, arm_recovery, node<K::match_arm, arm>>, arm_end> {};
 struct match_expression
     : node<K::match_expression, tok<T::keyword_match>, loop_head<need_head_expression>,
-           need<expect_block, opener_line, do_or_braces<seq<seps, star<match_arm>>>>> {};
+           need<expect_block, opener_line, do_end<seq<seps, star<match_arm>>>>> {};
 
 // -- `select`
 
 struct expect_select_case : expected<Code::P0001, "`case`, `timeout` or `default`"> {};
 
-struct select_body : sor<block, need_arrow_body> {};
-struct case_binding
-    : seq<at<name_token, tok<T::walrus, T::equal>>, name, tok<T::walrus, T::equal>, nl> {};
+struct case_binding : seq<at<name_token, tok<T::equal>>, name, tok<T::equal>, nl> {};
 struct select_timeout
-    : node<K::select_timeout, opt<tok<T::word_case>>, tok<T::word_timeout>,
+    : node<K::select_timeout, tok<T::word_timeout>,
            with_commas<Commas::in_list, enclosed<paren_open, need_expression, paren_close>>,
-           select_body> {};
+           need_block> {};
 struct select_operation : node<K::select_operation, tok<T::word_case>, opt<case_binding>,
-                               need_head_expression, select_body> {};
-struct select_default : node<K::select_default, tok<T::word_default>, select_body> {};
+                               need_head_expression, need_block> {};
+struct select_default : node<K::select_default, tok<T::word_default>, need_block> {};
 struct select_case
     : seq<not_at<arms_end>,
           recovering<
@@ -214,7 +163,7 @@ struct select_case
           seps> {};
 struct select_expression
     : node<K::select_expression, tok<T::keyword_select>,
-           need<expect_block, opener_line, do_or_braces<seq<seps, star<select_case>>>>> {};
+           need<expect_block, opener_line, do_end<seq<seps, star<select_case>>>>> {};
 
 // -- Literals
 
@@ -233,18 +182,12 @@ struct interpolation : sor<node<K::interpolation, tok<T::interpolation>>,
 
 inline bool field_key_ahead(TokenInput const& in)
 {
-    return syntax::is_word(in.kind()) && (in.kind(1) == T::colon || in.kind(1) == T::equal);
-}
-inline bool dotted_key_ahead(TokenInput const& in)
-{
-    return in.kind() == T::dot && syntax::is_word(in.kind(1)) && in.kind(2) == T::equal;
+    return syntax::is_word(in.kind()) && in.kind(1) == T::colon;
 }
 struct field_value
     : node<K::field_init,
            sor<seq<tok<T::dot_dot>, need_expression>,
-               seq<check<dotted_key_ahead>, tok<T::dot>, any_name, tok<T::equal>, nl,
-                   need_expression>,
-               seq<check<field_key_ahead>, any_name, tok<T::colon, T::equal>, nl, need_expression>,
+               seq<check<field_key_ahead>, any_name, tok<T::colon>, nl, need_expression>,
                expression>> {};
 struct literal_body
     : with_commas<Commas::in_list,
@@ -277,7 +220,6 @@ struct enum_literal<false>
 template <>
 struct enum_literal<true> : node<K::enum_literal, tok<T::dot>, word_token,
                                  opt<no_space, check<open_literal_ahead>, literal_body>> {};
-struct anonymous_literal : node<K::anonymous_literal, tok<T::dot>, literal_body> {};
 
 struct group : node<K::group, bracketed<paren_open, expression, paren_close>> {};
 struct array_repeat : node<K::array_count, tok<T::semicolon>, nl, need_expression> {};
@@ -289,11 +231,6 @@ struct array
     : node<K::array,
            with_commas<Commas::in_list, sor<seq<square_open, square_close>,
                                             enclosed<square_open, array_elements, square_close>>>> {
-};
-struct slice_literal
-    : node<K::slice_literal, tok<T::square_open>, tok<T::square_close>, type,
-           with_commas<Commas::in_list,
-                       enclosed<brace_open, star<expression, opt<tok<T::comma>>, nl>, brace_end>>> {
 };
 
 struct computed_key : node<K::expression, check<computed_key_ahead>, group> {};
@@ -315,7 +252,7 @@ struct diverge : node<K::jump, sor<leave_function<keyword_end, expression>,
 /// A jump directly before a block, as in `for x in list ?? return do`.
 struct diverge_in_head : node<K::jump, sor<leave_function<block_or_line_end, head_expression>,
                                            tok<T::keyword_break, T::keyword_continue>>> {};
-struct block_expression : node<K::block_expression, at<do_open>, block> {};
+struct block_expression : node<K::block_expression, block> {};
 
 inline bool end_name_ahead(TokenInput const& in)
 {
@@ -354,19 +291,15 @@ template <bool Head> struct keyword_primary;
 template <>
 struct keyword_primary<false>
     : sor<if_expression, match_expression, select_expression, closure_func, nursery, nursery_name,
-          diverge, seq<check<closure_do_ahead>, closure_do>, block_expression, end_name> {};
+          diverge, block_expression, end_name> {};
 template <>
 struct keyword_primary<true>
     : sor<if_expression, match_expression, closure_func, diverge_in_head, end_name> {};
 
 template <bool Head> struct bracket_primary;
 template <>
-struct bracket_primary<false>
-    : sor<group, slice_literal, array, anonymous_literal, enum_literal<false>, closure_bar,
-          seq<check<closure_brace_ahead>, closure_brace>, table> {};
-template <>
-struct bracket_primary<true> : sor<group, array, anonymous_literal, enum_literal<true>, closure_bar,
-                                   seq<check<closure_brace_ahead>, closure_brace>> {};
+struct bracket_primary<false> : sor<group, array, enum_literal<false>, closure_bar, table> {};
+template <> struct bracket_primary<true> : sor<group, array, enum_literal<true>, closure_bar> {};
 
 inline bool keyword_primary_ahead(TokenInput const& in)
 {

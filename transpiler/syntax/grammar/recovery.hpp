@@ -20,8 +20,8 @@ inline bool let_else_at(TokenInput const& in, std::uint32_t index)
             index = in.partner(index);
         }
         auto const kind = in.kind_at(index);
-        if (kind == T::keyword_if || kind == T::keyword_do || kind == T::word_then ||
-            kind == T::keyword_end || kind == T::brace_close) {
+        if (kind == T::keyword_if || kind == T::keyword_do || kind == T::keyword_end ||
+            kind == T::brace_close) {
             return false;
         }
     }
@@ -32,11 +32,7 @@ inline bool let_else_at(TokenInput const& in, std::uint32_t index)
 inline int block_change(TokenInput const& in, std::uint32_t index)
 {
     switch (in.kind_at(index)) {
-    case T::keyword_do:
-    case T::word_then: {
-        if (in.kind_at(index) == T::word_then && in.kind_at(index - 1) == T::dot) {
-            return 0;
-        }
+    case T::keyword_do: {
         // `else do` and `else if c do` share the `end` of their `if`.
         for (auto at = index; at-- > 0 && in.kind_at(at) != T::newline;) {
             if (in.kind_at(at) == T::keyword_else) {
@@ -81,7 +77,12 @@ inline std::uint32_t skip_statement(TokenInput const& in, std::uint32_t index)
         if (kind == T::paren_open || kind == T::square_open || kind == T::brace_open) {
             auto const partner = in.partner(index);
             if (partner != no_token && partner > index) {
-                index = partner;
+                // An `if` that was written with braces owns the `else` after its `}`.
+                auto const next = partner + (in.kind_at(partner + 1) == T::newline ? 2 : 1);
+                bool const has_else = depth == 0 && kind == T::brace_open &&
+                                      in.kind_at(start) == T::keyword_if &&
+                                      in.kind_at(next) == T::keyword_else;
+                index = has_else ? next : partner;
             }
             continue;
         }
@@ -129,7 +130,7 @@ struct statement_recovery {
     }
 };
 
-/// Recovers from an error in the head of a block by resuming at the `do` or `{` on the same line.
+/// Recovers from an error in the head of a block by resuming at the `do` on the same line.
 struct head_recovery {
     static bool skip(TokenInput& in, SyntaxError const& error)
     {
@@ -137,8 +138,9 @@ struct head_recovery {
         for (auto index = std::max(start, error.token);; ++index) {
             switch (in.kind_at(index)) {
             case T::keyword_do:
-            case T::word_then:
-            case T::brace_open:
+                if (in.kind_at(index + 1) == T::bar) {
+                    return false; // The block of `for xs do |x|` would cause another error.
+                }
                 in.move_to(index);
                 return true;
             case T::newline:

@@ -9,7 +9,8 @@ namespace janus::grammar {
 
 struct expect_statement_end : expected<Code::P0001, "the end of the statement"> {};
 struct expect_statement : expected<Code::P0003, "a statement"> {};
-struct expect_initialiser : expected<Code::P0006, "`=` or `:=`"> {};
+struct expect_equal : expected<Code::P0006, "`=`"> {};
+struct expect_walrus : expected<Code::P0006, "`:=`"> {};
 struct statement;
 struct declaration;
 struct receive;
@@ -58,13 +59,7 @@ inline bool keyword_binding_ahead(TokenInput const& in)
            (next == T::walrus || next == T::equal || next == T::colon);
 }
 struct keyword_binding : seq<check<keyword_binding_ahead>, any_name> {};
-struct initialise : seq<tok<T::walrus, T::equal>, nl> {};
-
-struct command : node<K::command, check<command_ahead>,
-                      node<K::command_name, word_token, star<tok<T::dot>, word_token>>, argument,
-                      star<free_comma, argument>> {};
-struct right_value : sor<command, expression> {};
-struct need_right_value : need<expect_expression, right_value> {};
+struct need_equal : seq<need<expect_equal, tok<T::equal>>, nl> {};
 
 struct postfix_guard : node<K::guard, tok<T::keyword_when, T::keyword_unless>, need_expression> {};
 struct colon_type : seq<tok<T::colon>, need_type> {};
@@ -74,9 +69,8 @@ struct expect_let_else
 struct block_without_do
     : node<K::block, enclosed<missing_opening<expect_let_else, indented_line_ahead>, statements,
                               keyword_end>> {};
-struct let_else
-    : node<K::let_else, tok<T::keyword_else>,
-           need<expect_let_else, sor<do_block, branch_braces, block_without_do, simple_post>>> {};
+struct let_else : node<K::let_else, tok<T::keyword_else>,
+                       need<expect_let_else, sor<block, block_without_do, simple_post>>> {};
 
 /// Detects a pattern that is more than a name.
 inline bool parts_ahead(TokenInput const& in)
@@ -92,19 +86,19 @@ inline bool let_else_ahead(TokenInput const& in)
 {
     return in.kind() == T::keyword_else && let_else_at(in, in.token());
 }
-struct let_value : seq<opt<colon_type>, need<expect_initialiser, initialise>, need_right_value> {};
+struct let_value : seq<opt<colon_type>, need_equal, need_expression> {};
 struct let_parts : seq<check<parts_ahead>, pattern, let_value, opt<let_else>> {};
 struct let_name : seq<need<expect_name, sor<keyword_binding, single_pattern>>, let_value,
                       opt<check<let_else_ahead>, let_else>> {};
-struct let_statement
-    : node<K::let_statement, tok<T::keyword_let, T::keyword_const>,
-           opt<tok<T::word_mut>, at<name_token>>, sor<let_parts, let_name>, opt<postfix_guard>> {};
+struct let_statement : node<K::let_statement, tok<T::keyword_let, T::keyword_const>,
+                            sor<let_parts, let_name>, opt<postfix_guard>> {};
+struct var_value : seq<need<expect_walrus, tok<T::walrus>>, nl, need_expression> {};
 struct var_statement
     : node<K::var_statement, tok<T::keyword_var>, need<expect_name, sor<keyword_binding, name>>,
-           opt<colon_type>, opt<initialise, need_right_value>> {};
-/// `var (a, b) = pair`.
-struct var_parts : node<K::let_statement, tok<T::keyword_var>, let_parts> {};
-struct walrus_statement : node<K::walrus_statement, name, tok<T::walrus>, nl, need_expression> {};
+           opt<colon_type>, opt<at<tok<T::walrus, T::equal>>, var_value>> {};
+/// `var (a, b) := pair`.
+struct var_parts : node<K::let_statement, tok<T::keyword_var>, check<parts_ahead>, pattern,
+                        opt<colon_type>, var_value, opt<let_else>> {};
 
 // -- Loops and other compound statements
 
@@ -119,28 +113,25 @@ struct while_statement
     : node<
           K::while_statement, label,
           sor<seq<tok<T::keyword_while>, loop_head<need<expect_expression, condition>>, loop_block>,
-              seq<tok<T::word_loop>, opener_line, at<tok<T::keyword_do, T::brace_open>>, block>>> {
-};
-struct for_patterns : seq<comma_list<single_pattern>, tok<T::keyword_in>> {};
+              seq<tok<T::word_loop>, opener_line, at<tok<T::keyword_do, T::brace_open>>,
+                  need_block>>> {};
+struct expect_in : expected<Code::P0006, "`in`"> {};
+struct for_patterns
+    : seq<need<expect_pattern, comma_list<single_pattern>>, need<expect_in, tok<T::keyword_in>>> {};
 struct for_filter : node<K::guard, tok<T::keyword_when, T::keyword_unless>, need_head_expression> {
 };
-struct for_statement : node<K::for_statement, label, tok<T::keyword_for>,
-                            loop_head<sor<seq<for_patterns, need_head_expression>, head_expression,
-                                          need<expect_pattern, single_pattern>>,
-                                      opt<for_filter>>,
-                            loop_block> {};
+struct for_statement
+    : node<K::for_statement, label, tok<T::keyword_for>,
+           loop_head<for_patterns, need_head_expression, opt<for_filter>>, loop_block> {};
 struct using_statement
     : node<K::using_statement, tok<T::keyword_using>, opt<tok<T::word_shared>, at<name_token>>,
-           need<expect_name, name>, opt<colon_type>, need<expect_initialiser, initialise>,
-           need_head_expression, need_block> {};
+           need<expect_name, name>, opt<colon_type>, need_equal, need_head_expression, need_block> {
+};
 
 struct with_step : node<K::with_step, opt<single_pattern, tok<T::back_arrow>>, head_expression> {};
-struct with_else : node<K::with_else, tok<T::keyword_else>,
-                        opt<sor<seq<tok<T::bar>, name, tok<T::bar>>,
-                                seq<name, at<tok<T::newline, T::semicolon>>>>>,
-                        node<K::block, statements>> {};
-struct with_chain_body
-    : enclosed<do_open, seq<node<K::block, statements>, opt<with_else>>, keyword_end> {};
+struct with_else
+    : node<K::with_else, tok<T::keyword_else>, opt<error_name>, node<K::block, statements>> {};
+struct with_chain_body : do_end<seq<node<K::block, statements>, opt<with_else>>> {};
 struct with_statement
     : sor<node<K::with_chain, tok<T::keyword_with>, nl, at<single_pattern, tok<T::back_arrow>>,
                comma_list<with_step>, nl, need<expect_block, with_chain_body>>,
@@ -154,8 +145,9 @@ struct assign_operator
                                        T::bar_equal, T::caret_equal, T::less_less_equal>,
                                    seq<tok<T::greater>, no_space, tok<T::greater_equal>>>> {};
 struct expression_statement
-    : node<K::expression_statement, expression, opt<assign_operator, nl, need_right_value>> {};
-struct command_statement : node<K::expression_statement, command> {};
+    : node<K::expression_statement, expression, opt<assign_operator, nl, need_expression>> {};
+struct contract_statement
+    : node<K::contract_statement, check<contract_ahead>, name, need_expression> {};
 
 struct jump_label : opt<node<K::label, name_token>> {};
 struct jump_statement
@@ -169,10 +161,9 @@ inline bool yield_ahead(TokenInput const& in)
 }
 struct yield_statement
     : node<K::yield_statement, check<yield_ahead>, tok<T::word_yield>, opt<expression>> {};
-/// A statement without a block of its own: a jump, `yield`, a command call or an expression.
-struct simple : sor<jump_statement, yield_statement, command_statement, expression_statement> {};
+/// A statement without a block of its own: a jump, `yield`, a contract or an expression.
+struct simple : sor<jump_statement, yield_statement, contract_statement, expression_statement> {};
 struct simple_post : node<K::simple_statement, simple, star<postfix_guard>> {};
-struct simple_statement : seq<not_at<do_open>, simple_post> {};
 
 /// Reports `switch x` and `genserver X` from other languages. Both words are valid as plain names.
 struct foreign_statement {
@@ -198,24 +189,18 @@ struct foreign_statement {
     }
 };
 
-struct do_statement : node<K::do_statement, at<do_open>, block> {};
-struct brace_statement : node<K::do_statement, braces> {};
+struct do_statement : node<K::do_statement, block> {};
 
-inline bool walrus_ahead(TokenInput const& in)
-{
-    return syntax::is_name(in.kind()) && in.kind(1) == T::walrus;
-}
 /// Most statements begin with a plain name and are neither declarations nor blocks.
 inline bool plain_name_ahead(TokenInput const& in)
 {
     return in.kind() == T::identifier && in.kind(1) != T::colon;
 }
-struct name_statement : seq<check<plain_name_ahead>,
-                            sor<seq<check<walrus_ahead>, walrus_statement>, simple_statement>> {};
-struct keyword_statement
-    : sor<let_statement, var_parts, var_statement, seq<check<walrus_ahead>, walrus_statement>,
-          defer_statement, while_statement, for_statement, using_statement, with_statement, receive,
-          declaration, do_statement, brace_statement, foreign_statement, simple_statement> {};
+struct name_statement : seq<check<plain_name_ahead>, simple_post> {};
+struct keyword_statement : sor<let_statement, var_parts, var_statement, defer_statement,
+                               while_statement, for_statement, using_statement, with_statement,
+                               receive, declaration, do_statement, foreign_statement, simple_post> {
+};
 struct statement : nested<sor<name_statement, keyword_statement>> {};
 
 } // namespace janus::grammar

@@ -7,43 +7,32 @@ namespace janus::grammar {
 
 // -- Types
 
-// A `type` record holds a flat list of primary types and `type_operator`s (`?`, `|` and
-// `!`), which the builder groups by precedence.
+// A `type` record holds a flat list of primary types and `type_operator`s (`|` and `!`), which
+// the builder groups by precedence.
 
 struct expect_type : expected<Code::P0005, "a type"> {};
 
 struct type;
 struct type_primary;
-struct struct_member;
 struct field;
 
-struct type_operator : node<K::type_operator, tok<T::bar, T::exclamation, T::question>> {};
-inline bool type_suffix_ahead(TokenInput const& in)
-{
-    return in.kind() == T::question && in.kind(1) != T::dot;
-}
-struct type_suffix : seq<check<type_suffix_ahead>, type_operator> {};
+struct type_operator : node<K::type_operator, tok<T::bar, T::exclamation>> {};
 struct type_bar : seq<at<tok<T::bar>>, type_operator> {};
 struct type_bang : seq<at<tok<T::exclamation>>, type_operator> {};
 
-struct type_postfix : seq<type_primary, star<type_suffix>> {};
-struct type_sum : seq<type_postfix, star<type_bar, type_postfix>> {};
+struct type_sum : seq<type_primary, star<type_bar, type_primary>> {};
 /// The error type after `!`. If it is missing, this rule still matches and the builder reports it.
-struct type_of_errors : sor<type_sum, at<tok<T::keyword_do, T::brace_open, T::equal, T::newline>>> {
-};
+struct type_of_errors : sor<type_sum, at<tok<T::keyword_do, T::equal, T::newline>>> {};
 struct type
     : node<K::type,
            nested<sor<seq<type_bang, type_sum>, seq<type_sum, opt<type_bang, type_of_errors>>>>> {};
 /// A type without `|`, as in `|x: i64 ! E| e`.
-struct closure_parameter_type : node<K::type, nested<type_postfix, opt<type_bang, type_postfix>>> {
+struct closure_parameter_type : node<K::type, nested<type_primary, opt<type_bang, type_primary>>> {
 };
-/// A type without `|` and `!`, as in `x as i64`.
-struct simple_type : node<K::type, nested<type_postfix>> {};
-/// A single primary type, which is the operand of `*`, `&` and `[]`.
+/// A type without `|` and `!`, which is the operand of `as`, `*`, `&` and `[]`.
 struct inner_type : node<K::type, nested<type_primary>> {};
 
-/// Returns whether the token at `index` begins what may follow a complete type: a clause, a cast or
-/// a branch.
+/// Returns whether the token at `index` begins what may follow a complete type: a clause or a cast.
 inline bool follows_type_at(TokenInput const& in, std::uint32_t index)
 {
     switch (in.kind_at(index)) {
@@ -52,7 +41,6 @@ inline bool follows_type_at(TokenInput const& in, std::uint32_t index)
     case T::word_implements:
     case T::word_does:
     case T::word_as:
-    case T::word_then:
         return in.list().spaced(index);
     default:
         return false;
@@ -62,7 +50,7 @@ inline bool follows_type_at(TokenInput const& in, std::uint32_t index)
 /// Returns whether the element type of `[N]T` begins here. Otherwise `[N]` is a list.
 inline bool type_start_ahead(TokenInput const& in)
 {
-    if (follows_type_at(in, in.token() + (in.kind() == T::question ? 1 : 0))) {
+    if (follows_type_at(in, in.token())) {
         return false;
     }
     switch (in.kind()) {
@@ -73,9 +61,7 @@ inline bool type_start_ahead(TokenInput const& in)
     case T::square_open:
     case T::paren_open:
     case T::keyword_async:
-    case T::keyword_func:
     case T::keyword_fn:
-    case T::keyword_struct:
         return true;
     default:
         return syntax::is_name(in.kind());
@@ -85,8 +71,8 @@ struct type_start : check<type_start_ahead> {};
 
 // Array sizes are arithmetic on integers and constants, and produce expression records.
 struct size_sum;
-struct size_name : seq<node<K::name_expression, name_token>,
-                       star<node<K::member, tok<T::dot, T::colon_colon>, word_token>>> {};
+struct size_name
+    : seq<node<K::name_expression, name_token>, star<node<K::member, tok<T::dot>, word_token>>> {};
 struct size_value : sor<node<K::literal, tok<T::integer>>, size_name,
                         node<K::group, tok<T::paren_open>, size_sum, tok<T::paren_close>>> {};
 struct size_operator
@@ -98,31 +84,25 @@ struct pointer_brackets
           tok<T::square_close>, opt<tok<T::keyword_const>>> {};
 struct list_brackets : seq<tok<T::square_open>, nl, type, nl, tok<T::square_close>> {};
 struct size_brackets : seq<tok<T::square_open>, size_sum, tok<T::square_close>, type_start> {};
-struct bracket_type : sor<node<K::type_pointer, pointer_brackets, inner_type>,
-                          node<K::type_slice, tok<T::square_open>, tok<T::square_close>,
-                               opt<tok<T::keyword_const>>, inner_type>,
-                          node<K::type_list, list_brackets, opt<type_start, inner_type>>,
-                          node<K::type_array, size_brackets, inner_type>> {};
+struct bracket_type
+    : sor<node<K::type_pointer, pointer_brackets, inner_type>,
+          node<K::type_slice, tok<T::square_open>, tok<T::square_close>, inner_type>,
+          node<K::type_list, list_brackets, opt<type_start, inner_type>>,
+          node<K::type_array, size_brackets, inner_type>> {};
 
 struct tuple_type : node<K::type_tuple, tok<T::paren_open>, nl, opt<comma_list<type>>,
                          opt<tok<T::comma>>, nl, tok<T::paren_close>> {};
 struct function_type_parameter
     : node<K::type_parameter, sor<seq<name_token, tok<T::colon>, type>, type>> {};
-struct function_type
-    : node<K::type_function, opt<tok<T::keyword_async>>, tok<T::keyword_func, T::keyword_fn>,
-           tok<T::paren_open>, nl, opt<comma_list<function_type_parameter>>, nl,
-           tok<T::paren_close>, opt<tok<T::arrow>, type>> {};
-struct structure_type : sor<node<K::type_structure, tok<T::brace_open>, nl,
-                                 star<field, opt<tok<T::comma>>, nl>, tok<T::brace_close>>,
-                            node<K::type_structure, tok<T::keyword_struct>, tok<T::brace_open>, nl,
-                                 star<struct_member>, tok<T::brace_close>>> {};
+struct function_type : node<K::type_function, opt<tok<T::keyword_async>>, tok<T::keyword_fn>,
+                            tok<T::paren_open>, nl, opt<comma_list<function_type_parameter>>, nl,
+                            tok<T::paren_close>, opt<tok<T::arrow>, type>> {};
+struct structure_type : node<K::type_structure, tok<T::brace_open>, nl,
+                             star<field, opt<tok<T::comma>>, nl>, tok<T::brace_close>> {};
 
-struct type_arguments
-    : sor<seq<tok<T::square_open>, nl, comma_list<type>, nl, tok<T::square_close>>,
-          seq<tok<T::less>, comma_list<type>, tok<T::greater>>,
-          seq<no_space, tok<T::paren_open>, nl, comma_list<type>, nl, tok<T::paren_close>>> {};
-struct named_type : node<K::type_named, name_token, star<tok<T::dot, T::colon_colon>, word_token>,
-                         opt<type_arguments>> {};
+struct type_arguments : seq<tok<T::square_open>, nl, comma_list<type>, nl, tok<T::square_close>> {};
+struct named_type
+    : node<K::type_named, name_token, star<tok<T::dot>, word_token>, opt<type_arguments>> {};
 
 struct type_primary
     : sor<named_type, bracket_type,
@@ -179,9 +159,8 @@ struct pattern_fields
 struct pattern_tuple
     : node<K::pattern_tuple, tok<T::paren_open>, nl, pattern_list, tok<T::paren_close>> {};
 
-struct pattern_path
-    : node<K::pattern_path, opt<tok<T::dot>>, word_token,
-           star<tok<T::dot, T::colon_colon>, word_token>, opt<sor<pattern_tuple, pattern_fields>>> {
+struct pattern_path : node<K::pattern_path, opt<tok<T::dot>>, word_token,
+                           star<tok<T::dot>, word_token>, opt<sor<pattern_tuple, pattern_fields>>> {
 };
 struct pattern_bits_part
     : sor<seq<tok<T::dot_dot_dot>, name_token>, seq<name_token, tok<T::colon>, tok<T::integer>>> {};
@@ -193,7 +172,6 @@ inline bool path_pattern_ahead(TokenInput const& in)
 struct pattern_item
     : nested<sor<node<K::pattern_at, name, tok<T::at>, pattern_item>, pattern_constant_range,
                  seq<check<path_pattern_ahead>, pattern_path>,
-                 node<K::pattern_else, tok<T::keyword_else>>,
                  node<K::pattern_not, tok<T::exclamation>, pattern_literal_value>, pattern_literal,
                  pattern_tuple, pattern_fields,
                  node<K::pattern_list, tok<T::square_open>, nl, pattern_list, tok<T::square_close>>,

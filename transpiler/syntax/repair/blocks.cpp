@@ -43,7 +43,6 @@ bool line_begins_block(T kind)
     case T::keyword_fn:
     case T::keyword_struct:
     case T::keyword_enum:
-    case T::keyword_union:
     case T::keyword_trait:
     case T::keyword_impl:
     case T::word_actor:
@@ -53,7 +52,6 @@ bool line_begins_block(T kind)
     case T::word_error:
     case T::word_test:
     case T::word_receive:
-    case T::word_init:
     case T::word_loop:
     case T::word_migrate:
         return true;
@@ -144,22 +142,16 @@ private:
         if (kind(token) == T::brace_open) {
             return true;
         }
-        bool const word = kind(token) == T::keyword_do || kind(token) == T::word_then;
-        if (!word || (token > 0 && kind(token - 1) == T::dot)) {
+        if (kind(token) != T::keyword_do || (token > 0 && kind(token - 1) == T::dot)) {
             return false;
         }
         for (auto at = token; at-- > 0 && kind(at) != T::newline;) {
             if (kind(at) == T::keyword_do || kind(at) == T::keyword_end) {
                 break;
             }
-            if (kind(at) != T::keyword_else) {
-                continue;
+            if (kind(at) == T::keyword_else) {
+                return false; // An `else if` shares the `end` of its `if`.
             }
-            // After a closer, `else` opens a new block. Otherwise it shares the `end` of its `if`.
-            bool const closed =
-                at > 0 && (kind(at - 1) == T::keyword_end || kind(at - 1) == T::brace_close);
-            bool const brace_above = at > 1 && first_on_line(at) && kind(at - 2) == T::brace_close;
-            return closed || brace_above;
         }
         return true;
     }
@@ -179,11 +171,14 @@ private:
         return first_on_line(token) ? next != T::colon : !name;
     }
 
-    /// Returns whether the token is an `end` on a line of its own, followed by a line with `else`.
+    /// Returns whether the token is an `end` that begins its line, and is followed by an `else`
+    /// with the same indentation.
     bool is_end_before_else(std::uint32_t token) const
     {
+        auto const next = token + (kind(token + 1) == T::newline ? 2 : 1);
         return kind(token) == T::keyword_end && first_on_line(token) &&
-               kind(token + 1) == T::newline && kind(token + 2) == T::keyword_else;
+               kind(next) == T::keyword_else &&
+               grammar::indentation(in_, next) == grammar::indentation(in_, token);
     }
 
     /// Returns whether the token begins both a line and a declaration.
@@ -258,10 +253,13 @@ private:
         }
     }
 
-    void drop(std::uint32_t token)
+    /// Reports the token, and replaces it by a semicolon, which has no effect on the parse.
+    void blank_out(std::uint32_t token, char const* problem)
     {
-        new_index_.resize(token + 1);
-        new_index_[token] = result_.list.size();
+        copy(token);
+        result_.list.kinds.back() = T::semicolon;
+        result_.errors.push_back({Code::P0001, result_.list.size() - 1, no_token, problem, no_token,
+                                  /*complete=*/true});
     }
 
     /// Records an error at the next token that will be appended.
@@ -365,19 +363,14 @@ private:
     void take(std::uint32_t token)
     {
         note_head(token);
-        if (kind(token) == T::newline && !(token > 0 && is_end_before_else(token - 1))) {
+        if (kind(token) == T::newline) {
             end_line(token);
             copy(token);
         } else if (opens(token)) {
             open(token);
             copy(token);
         } else if (is_end_before_else(token)) {
-            drop(token);
-            // The line break after this `end` is dropped too, because another one precedes it.
-            report(Code::P0001, "must be on the same line as `end`");
-            result_.errors.back().complete = true;
-        } else if (token > 0 && kind(token) == T::newline && is_end_before_else(token - 1)) {
-            drop(token);
+            blank_out(token, "closes the `if` before its `else`; remove it");
         } else if (closes(token)) {
             close(token);
         } else {
@@ -422,7 +415,7 @@ private:
             });
             if (wrong) {
                 add(T::keyword_do);
-                report(Code::P0006, "`do`, `then` or `{` after the condition");
+                report(Code::P0006, "`do` after the condition");
             }
             return;
         }
@@ -496,7 +489,7 @@ private:
         auto const word = begins_block(head) && head != T::keyword_nursery
                               ? no_token
                               : new_index_[missing.head + (named ? 1 : 0)];
-        result_.errors.push_back({Code::P0006, missing.opening + 1, no_token, "`do` or `{`", word});
+        result_.errors.push_back({Code::P0006, missing.opening + 1, no_token, "`do`", word});
     }
 
     void close(std::uint32_t token)
@@ -507,11 +500,7 @@ private:
         }
         if (superfluous(token)) {
             ++balance_;
-            copy(token);
-            result_.list.kinds.back() = T::semicolon; // a semicolon has no effect on the parse
-            result_.errors.push_back({Code::P0001, result_.list.size() - 1, no_token,
-                                      "closes nothing that is open here", no_token,
-                                      /*complete=*/true});
+            blank_out(token, "closes nothing that is open here");
             return;
         }
         close_inner(token);

@@ -23,9 +23,6 @@ struct Repaired {
     std::vector<SyntaxError> errors;
 };
 
-/// Returns the Janus keyword for a foreign one, such as "func" for `def`, or the empty string.
-[[nodiscard]] std::string_view meant_keyword(std::string_view word);
-
 /// Replaces misspelt and foreign keywords near `errors`. The errors of `before` are kept, with
 /// updated token indexes.
 [[nodiscard]] Repaired repair_words(Repaired const& before, std::string_view text,

@@ -23,7 +23,6 @@ bool declares_next(TokenKind kind)
     case T::keyword_const:
     case T::keyword_struct:
     case T::keyword_enum:
-    case T::keyword_union:
     case T::keyword_trait:
     case T::word_mut:
     case T::word_actor:
@@ -54,10 +53,9 @@ bool ends_names(TokenKind kind)
 
 bool declares_members(TokenKind kind)
 {
-    return kind == T::keyword_struct || kind == T::keyword_enum || kind == T::keyword_union ||
-           kind == T::keyword_trait || kind == T::word_message || kind == T::word_error ||
-           kind == T::word_flags || kind == T::word_type || kind == T::word_actor ||
-           kind == T::word_grain;
+    return kind == T::keyword_struct || kind == T::keyword_enum || kind == T::keyword_trait ||
+           kind == T::word_message || kind == T::word_error || kind == T::word_flags ||
+           kind == T::word_type || kind == T::word_actor || kind == T::word_grain;
 }
 
 /// Collects the names that the tokens which the parser has skipped may have declared.
@@ -105,6 +103,9 @@ public:
         if (binds &&
             (next == T::equal || next == T::walrus || next == T::colon || next == T::semicolon)) {
             nameless(skipped.first + 1);
+        }
+        if (word == T::identifier && next == T::walrus) {
+            add(skipped.first);
         }
         bool several = false;
         // Begin at the start of the line, because a function's name precedes an error in its head.
@@ -249,7 +250,6 @@ private:
         case T::keyword_for:
         case T::keyword_struct:
         case T::keyword_enum:
-        case T::keyword_union:
         case T::keyword_trait:
         case T::keyword_impl:
             return false;

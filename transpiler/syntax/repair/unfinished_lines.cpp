@@ -64,7 +64,7 @@ T closer_of(T opener)
 bool needs_operand(T kind)
 {
     // clang-format off
-    return (in_range(kind, T::arrow, T::tilde) && kind != T::greater) ||
+    return (in_range(kind, T::arrow, T::tilde)) ||
            is_among(kind, {T::dot, T::question_dot, T::colon, T::question_question, T::keyword_and,
                            T::keyword_or, T::keyword_not, T::keyword_await, T::keyword_catch,
                            T::keyword_in, T::keyword_when, T::keyword_unless, T::keyword_if,
@@ -191,8 +191,8 @@ private:
         }
         bool const has_arms = line_has({T::keyword_match}) ||
                               (kind(first_) == T::word_receive && opens_block(kind(first_ + 1)));
-        bool const lists_cases = is_declaration && line_has({T::keyword_enum, T::keyword_union,
-                                                             T::word_message, T::word_error});
+        bool const lists_cases =
+            is_declaration && line_has({T::keyword_enum, T::word_message, T::word_error});
         outer_.push_back({indentation, has_arms, lists_cases});
     }
 
@@ -204,14 +204,12 @@ private:
             !lacks_member(token - 1)) {
             return;
         }
-        bool const opens = one == T::keyword_do || one == T::word_then || one == T::brace_open;
+        bool const opens = one == T::keyword_do || one == T::brace_open;
         bool const ends_head = opens || is_among(one, {T::keyword_else, T::fat_arrow,
                                                        T::keyword_return, T::keyword_fail});
-        bool shares_end = kind(first_) == T::keyword_else && one != T::brace_open;
+        bool const shares_end = kind(first_) == T::keyword_else && one != T::brace_open;
         if (ends_head && !open_.empty() && begins_head(kind(open_.back()))) {
             open_.pop_back();
-        } else if (one == T::word_then) {
-            shares_end = true; // `then` is an ordinary name here.
         }
         bool const is_head =
             begins_head(one) && (is_keyword(one) || grammar::declaration_at(in_, token));

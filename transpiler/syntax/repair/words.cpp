@@ -16,36 +16,27 @@ namespace {
 
 /// Keywords of other languages, with their Janus equivalents.
 constexpr auto foreign_words = std::to_array<std::pair<std::string_view, TokenKind>>({
-    {"def", T::keyword_func},
-    {"defp", T::keyword_func},
-    {"fun", T::keyword_func},
-    {"function", T::keyword_func},
-    {"proc", T::keyword_func},
-    {"sub", T::keyword_func},
-    {"class", T::keyword_struct},
-    {"record", T::keyword_struct},
-    {"interface", T::keyword_trait},
-    {"protocol", T::keyword_trait},
-    {"implement", T::keyword_impl},
-    {"throw", T::keyword_fail},
-    {"raise", T::keyword_fail},
-    {"val", T::keyword_let},
-    {"foreach", T::keyword_for},
+    {"def", T::keyword_func},       {"defp", T::keyword_func},      {"fun", T::keyword_func},
+    {"function", T::keyword_func},  {"proc", T::keyword_func},      {"sub", T::keyword_func},
+    {"class", T::keyword_struct},   {"record", T::keyword_struct},  {"interface", T::keyword_trait},
+    {"protocol", T::keyword_trait}, {"implement", T::keyword_impl}, {"throw", T::keyword_fail},
+    {"raise", T::keyword_fail},     {"val", T::keyword_let},        {"foreach", T::keyword_for},
+    {"union", T::keyword_enum},     {"export", T::keyword_pub},     {"spec", T::word_test},
+    {"package", T::word_module},
 });
 
 /// Contextual words that begin a declaration or a statement.
 constexpr auto first_words = std::to_array<TokenKind>(
     {T::word_actor, T::word_grain, T::word_message, T::word_supervisor, T::word_error, T::word_type,
      T::word_test, T::word_use, T::word_module, T::word_receive, T::word_child, T::word_loop,
-     T::word_on_start, T::word_on_stop, T::word_on_crash, T::word_on_down, T::word_init});
+     T::word_on_start, T::word_on_stop, T::word_on_crash, T::word_on_down});
 
 constexpr auto first_keywords = std::to_array<TokenKind>(
-    {T::keyword_func,   T::keyword_struct,  T::keyword_enum,   T::keyword_union, T::keyword_trait,
-     T::keyword_impl,   T::keyword_extern,  T::keyword_import, T::keyword_let,   T::keyword_var,
-     T::keyword_const,  T::keyword_if,      T::keyword_while,  T::keyword_for,   T::keyword_match,
-     T::keyword_return, T::keyword_select,  T::keyword_defer,  T::keyword_fail,  T::keyword_spawn,
-     T::keyword_using,  T::keyword_nursery, T::keyword_else,   T::keyword_async, T::keyword_pub,
-     T::keyword_with});
+    {T::keyword_func,    T::keyword_struct, T::keyword_enum,  T::keyword_trait, T::keyword_impl,
+     T::keyword_extern,  T::keyword_import, T::keyword_let,   T::keyword_var,   T::keyword_const,
+     T::keyword_if,      T::keyword_while,  T::keyword_for,   T::keyword_match, T::keyword_return,
+     T::keyword_select,  T::keyword_defer,  T::keyword_fail,  T::keyword_spawn, T::keyword_using,
+     T::keyword_nursery, T::keyword_else,   T::keyword_async, T::keyword_pub,   T::keyword_with});
 
 /// Tries to repair the words on each line that has a syntax error.
 class WordRepair {
@@ -92,7 +83,7 @@ private:
     }
 
     /// Repairs each word on the line, up to `token`, at which a statement or a value may begin.
-    /// Also replaces Python's colon at the end of a head with `do`.
+    /// Also replaces `then`, and Python's colon at the end of a head, with `do`.
     void repair_line(std::uint32_t token)
     {
         constexpr std::uint32_t max_line_tokens = 200;
@@ -110,9 +101,13 @@ private:
                 repair_word(at);
             } else if (begins && kind(at) == T::keyword_try) {
                 repair_try(at);
+            } else if (kind(at) == T::keyword_fn && is_name(kind(at + 1))) {
+                replace(at, T::keyword_func);
             }
         }
         if (kind(token) == T::colon && kind(token + 1) == T::newline && has_block(kind(first))) {
+            replace(token, T::keyword_do);
+        } else if (kind(token) == T::identifier && written(token) == "then") {
             replace(token, T::keyword_do);
         }
     }
@@ -134,7 +129,7 @@ private:
                 return replace(token, meant);
             }
         }
-        if (word.size() < 3 || word == "int") { // `int` resembles `init`, but is not a typo
+        if (word.size() < 3) {
             return;
         }
         auto const near = diagnostics::nearest_name(word, starters_);
@@ -238,13 +233,6 @@ private:
 };
 
 } // namespace
-
-std::string_view meant_keyword(std::string_view word)
-{
-    auto const found = std::find_if(foreign_words.begin(), foreign_words.end(),
-                                    [word](auto const& pair) { return pair.first == word; });
-    return found == foreign_words.end() ? std::string_view{} : spelling(found->second);
-}
 
 Repaired repair_words(Repaired const& before, std::string_view text,
                       std::vector<SyntaxError> const& errors)

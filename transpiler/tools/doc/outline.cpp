@@ -41,8 +41,7 @@ std::uint32_t Excerpts::with_visibility(std::uint32_t offset) const
 {
     std::uint32_t const token = token_at(offset);
     TokenKind const before = token > 0 ? lexed_.list.kinds[token - 1] : TokenKind::newline;
-    bool const is_marked = before == TokenKind::keyword_pub || before == TokenKind::word_export;
-    return is_marked ? lexed_.list.tokens[token - 1].begin : offset;
+    return before == TokenKind::keyword_pub ? lexed_.list.tokens[token - 1].begin : offset;
 }
 
 std::uint32_t Excerpts::body_begin(std::uint32_t begin, std::uint32_t end) const

@@ -5,8 +5,8 @@
 #include <set>
 #include <vector>
 
-#include "syntax/canonical/rewrite.hpp"
 #include "syntax/concrete_tree.hpp"
+#include "syntax/dump/dump.hpp"
 #include "syntax/parser.hpp"
 
 namespace janus::syntax {
@@ -62,8 +62,7 @@ public:
         } else if (continues(first)) {
             level = statement_level_ + 1;
             // The body of an arm is a statement, whose own continuation lines go further in.
-            if (T const before = tree_.kind(first - 2);
-                before == T::fat_arrow || before == T::arrow) {
+            if (tree_.kind(first - 2) == T::fat_arrow) {
                 statement_level_ = level;
             }
         } else {
@@ -104,8 +103,8 @@ private:
     [[nodiscard]] bool opens(std::uint32_t token) const
     {
         T const kind = tree_.kind(token);
-        if (kind == T::keyword_do || kind == T::word_then) {
-            // The `do` after an `else` usually has no `end` of its own.
+        if (kind == T::keyword_do) {
+            // The `do` of an `else if` has no `end` of its own.
             NodeView const owner = tree_.owner(token);
             return owner.is(K::actor) || tree_.own(owner, T::keyword_end) != no_token;
         }
@@ -120,7 +119,8 @@ private:
         return closes ? std::min(1 + shared_ends_.count(token), frames_.size()) : 0;
     }
 
-    // Returns whether the token is an `else`, or its `do`, between the branches of one `do … end`.
+    // Returns whether the token is an `else`, or the `do` of an `else if`, between the branches of
+    // one `do … end`.
     [[nodiscard]] bool divides_block(std::uint32_t token) const
     {
         NodeView const owner = tree_.owner(token);
@@ -145,7 +145,7 @@ private:
     {
         return first >= 2 && (leaves_statement_open(first - 2) ||
                               tree_.owner(first).is(K::binary_operator, K::member, K::catch_handler,
-                                                    K::or_handler, K::actor_clause, K::clause_with,
+                                                    K::actor_clause, K::clause_with,
                                                     K::clause_where, K::contract, K::return_type));
     }
 
@@ -208,8 +208,7 @@ public:
             return here == T::colon && before == T::colon && last != Role::slice_colon;
         }
         if (before == T::colon) {
-            // In `strategy: :one_for_one`, the second colon belongs to the name.
-            return token < 2 || kind(token - 2) != T::colon;
+            return true;
         }
         if (might_fuse(token)) {
             return true;
@@ -219,7 +218,7 @@ public:
             last == Role::directive) {
             return false;
         }
-        return !(here == T::question && role == Role::other) && role != Role::type_close;
+        return here != T::question || role != Role::other;
     }
 
 private:
@@ -230,9 +229,8 @@ private:
         tight,       // no space on either side: `a..b`
         bar_open,    // `|` before closure parameters
         bar_close,   // `|` after closure parameters
-        type_close,  // the `>` of `List<T>`
-        slice_colon, // `a[1:2]`
-        directive,   // the dots of `{.name.}`
+        slice_colon, // `a[1:9:2]`
+        directive,   // the dots of `{.profile: core.}`
     };
 
     void classify()
@@ -243,7 +241,7 @@ private:
                 classify_bar(token);
             } else if (here == T::colon && tree_.owner(token).is(K::slice, K::type_pointer)) {
                 roles_[token] = Role::slice_colon;
-            } else if (here == T::dot && token > 0 && bounds_directive(token)) {
+            } else if (here == T::dot && tree_.owner(token).is(K::profile)) {
                 roles_[token] = Role::directive;
             } else if (is_operator(here)) {
                 classify_operator(token);
@@ -251,27 +249,12 @@ private:
         }
     }
 
-    // Returns whether the dot delimits a directive such as `{.core.}`. In `{.Low => 1}` it does
-    // not.
-    [[nodiscard]] bool bounds_directive(std::uint32_t token) const
-    {
-        auto const partner_of = [&](std::uint32_t brace) { return list_.tokens[brace].partner; };
-        bool const before = kind(token - 1) == T::brace_open && !list_.spaced(token) &&
-                            partner_of(token - 1) != no_token &&
-                            kind(partner_of(token - 1) - 1) == T::dot;
-        bool const after = kind(token + 1) == T::brace_close && !list_.spaced(token + 1) &&
-                           partner_of(token + 1) != no_token &&
-                           kind(partner_of(token + 1) + 1) == T::dot;
-        return before || after;
-    }
-
     // Distinguishes closure parameters `|x, y|` from the operator `a | b` and from the `|` of an
     // arm.
     void classify_bar(std::uint32_t token)
     {
         NodeView const owner = tree_.owner(token);
-        if (owner.is(K::closure_parameters, K::catch_handler, K::or_handler, K::nursery,
-                     K::with_else)) {
+        if (owner.is(K::closure_parameters, K::catch_handler, K::nursery, K::with_else)) {
             bool const is_first = owner.is(K::closure_parameters)
                                       ? token == owner.first()
                                       : !tree_.owner(token - 1).is(K::name);
@@ -331,50 +314,11 @@ private:
         case T::colon_colon:
             roles_[token] = Role::tight;
             return;
-        case T::less:
-            roles_[token] = Role::infix;
-            classify_type_arguments(token);
-            return;
-        case T::greater:
-            if (roles_[token] == Role::other) {
-                roles_[token] = Role::infix;
-            }
-            return;
         case T::colon:
             return;
         default:
             roles_[token] = Role::infix;
             return;
-        }
-    }
-
-    // Marks the angle brackets of `Map<K, List<V>>`, provided that they enclose only tokens of
-    // types.
-    void classify_type_arguments(std::uint32_t token)
-    {
-        if (token == 0 || list_.spaced(token) || list_.spaced(token + 1) ||
-            !is_name(kind(token - 1))) {
-            return;
-        }
-        std::uint32_t depth = 1;
-        for (std::uint32_t at = token + 1; at < list_.size(); ++at) {
-            auto const here = kind(at);
-            if (here == T::less) {
-                ++depth;
-            } else if (here == T::greater && --depth == 0) {
-                roles_[token] = Role::tight;
-                roles_[at] = Role::type_close;
-                return;
-            } else if (here == T::greater) {
-                roles_[at] = Role::type_close;
-            }
-            bool const type_token = is_name(here) || is_opening_bracket(here) ||
-                                    is_closing_bracket(here) || here == T::comma ||
-                                    here == T::dot || here == T::question || here == T::less ||
-                                    here == T::greater || here == T::ampersand || here == T::star;
-            if (!type_token || here == T::brace_open) {
-                return;
-            }
         }
     }
 
@@ -399,8 +343,7 @@ private:
             return kind(token) == T::identifier || is_closing_bracket(kind(token)) ||
                    in_range(kind(token), T::integer, T::string_regex) ||
                    (is_name(kind(token)) &&
-                    tree_.owner(token).is(K::hook, K::child, K::select_timeout, K::directive,
-                                          K::directive_value));
+                    tree_.owner(token).is(K::hook, K::child, K::select_timeout));
         }
     }
 
@@ -461,7 +404,7 @@ private:
             return false;
         }
         bool const function_type = before == T::keyword_func || before == T::keyword_fn;
-        return ends_operand(token - 1) || function_type || before == T::greater;
+        return ends_operand(token - 1) || function_type;
     }
 
     [[nodiscard]] TokenKind kind(std::uint32_t token) const { return list_.kinds[token]; }
@@ -600,32 +543,32 @@ private:
     std::uint32_t written_ = 0;
 };
 
-std::string laid_out(std::string const& text)
+/// Returns the syntax tree and the comments of a file as text, for a comparison.
+std::string summary(source::SourceFile const& file, ast::Module const& module)
 {
-    source::SourceFile const file{0, "", "", text};
-    std::optional<ConcreteTree> const tree = parse_concrete(file);
-    return tree ? Formatter(*tree).run() : text;
+    std::string text = dump(module);
+    for (ast::Comment const& comment : module.comments) {
+        text.append(file.text(comment.span)).append("\n");
+    }
+    return text;
 }
 
 } // namespace
 
-std::string lay_out(source::SourceFile const& file, ast::Module const& module)
-{
-    std::string const text{file.text()};
-    return module.complete ? laid_out(text) : text;
-}
-
 std::optional<std::string> format(source::SourceFile const& file, ast::Module const& module)
 {
-    if (!module.complete) {
+    std::optional<ConcreteTree> const tree = module.complete ? parse_concrete(file) : std::nullopt;
+    if (!tree) {
         return std::nullopt;
     }
-    std::string const text{file.text()};
-    // The layout comes first too, because odd indentation could make a rewrite fail with P0030.
-    std::string const tidy = laid_out(text);
-    std::string const canonical = rewrite_syntax(tidy);
-    std::string const result = canonical == tidy ? tidy : laid_out(canonical);
-    if (result != text && parse_summary(result) != parse_summary(text)) {
+    std::string result = Formatter(*tree).run();
+    if (result == file.text()) {
+        return result;
+    }
+    source::SourceFile const formatted{0, "", "", result};
+    diagnostics::Diagnostics unused;
+    ast::Module const after = parse(formatted, unused);
+    if (!after.complete || summary(formatted, after) != summary(file, module)) {
         return std::nullopt;
     }
     return result;

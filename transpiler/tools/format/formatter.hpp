@@ -10,12 +10,8 @@
 namespace janus::syntax {
 
 /// Normalises indentation, spaces and blank lines, and keeps the author's line breaks. No token or
-/// comment is added, dropped or moved. A file with syntax errors is returned unchanged.
-[[nodiscard]] std::string lay_out(source::SourceFile const& file, ast::Module const& module);
-
-/// Formats a file for `janusc fmt`: writes the canonical syntax, and lays it out. Formatting is
-/// idempotent. Returns nothing if the file has syntax errors, or if the result would have another
-/// syntax tree or other comments.
+/// comment is added, dropped or moved. Formatting is idempotent. Returns nothing if the file has
+/// syntax errors, or if the result would have another syntax tree or other comments.
 [[nodiscard]] std::optional<std::string> format(source::SourceFile const& file,
                                                 ast::Module const& module);
 

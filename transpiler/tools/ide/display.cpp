@@ -77,9 +77,8 @@ bool lacks_type(Tokens const& tokens, std::uint32_t name, Kind kind)
         return before == TokenKind::bar && tokens.kind(name + 1) != TokenKind::colon;
     }
     return after != TokenKind::colon &&
-           (after == TokenKind::walrus || before == TokenKind::keyword_let ||
-            before == TokenKind::keyword_var || before == TokenKind::keyword_const ||
-            before == TokenKind::keyword_for);
+           (before == TokenKind::keyword_let || before == TokenKind::keyword_var ||
+            before == TokenKind::keyword_const || before == TokenKind::keyword_for);
 }
 
 } // namespace

@@ -140,7 +140,7 @@ std::string_view enclosing_type(source::SourceFile const& part, std::uint32_t li
     }
     std::vector<std::string_view> const words = split_at(part.line_text(line), " ");
     auto const keyword = std::ranges::find_if(words, [](std::string_view word) {
-        return word == "struct" || word == "union" || word == "error" || word == "message";
+        return word == "struct" || word == "enum" || word == "error" || word == "message";
     });
     return words.end() - keyword < 2 ? "" : keyword[1].substr(0, keyword[1].find('['));
 }

@@ -227,7 +227,7 @@ public:
 
     Signature operator()(Variants const* type) const
     {
-        constexpr std::array words{"enum", "flags", "union", "message", "error"};
+        constexpr std::array words{"enum", "flags", "message", "error"};
         Signature made{fmt::format("{} {}{} {{ ", words[static_cast<std::size_t>(type->kind)],
                                    type->name, generics(type->generics)),
                        {},

@@ -299,7 +299,7 @@ bool has_repeatable_activation(Program const& program, Actor const& grain)
         }
     }
     for (Hook const& hook : grain.hooks) {
-        if (hook.kind == init || hook.kind == on_start || hook.kind == on_activate) {
+        if (hook.kind == on_start || hook.kind == on_activate) {
             code.add(accesses_of(*hook.body));
         } else if (hook.kind != on_reminder && hook.kind != on_returned && hook.kind != on_crash &&
                    hook.kind != on_down && hook.kind != on_authorize) {

@@ -346,7 +346,6 @@ Expr* Calls::pipe(ast::Pipe const& expression, TypeRef expected)
         return check(wrap_pipe<ast::Catch>(environment_, expression), expected);
     case ast::ExprKind::cast:
         return check(wrap_pipe<ast::Cast>(environment_, expression), expected);
-    case ast::ExprKind::try_:
     case ast::ExprKind::propagate:
     case ast::ExprKind::unwrap:
     case ast::ExprKind::await:

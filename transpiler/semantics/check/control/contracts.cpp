@@ -56,10 +56,6 @@ void Contracts::end_contracts(Block& body)
 
 Stmt* Contracts::contract_statement(ast::Call const& call, std::string_view word, Span span)
 {
-    if (call.arguments.size() != 1 || !call.arguments[0].value || call.arguments[0].name) {
-        report(Code::S2001, span, "`{}` takes one condition", word);
-        return nullptr;
-    }
     ast::Expr const* condition = call.arguments[0].value;
     if (word != "ensures") {
         return wrap(contract(*condition, word));

@@ -124,8 +124,7 @@ private:
     Expr* return_(ast::Jump const& expression);
 };
 
-/// Checks the operators that propagate or handle errors and nulls: `?`, `try`, `catch`, `.?` and
-/// `?.`.
+/// Checks the operators that propagate or handle errors and nulls: `?`, `catch`, `.?` and `?.`.
 class Errors : public BodyPart {
 public:
     using BodyPart::BodyPart;

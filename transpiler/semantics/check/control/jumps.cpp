@@ -356,11 +356,6 @@ Expr* Errors::catch_(ast::Catch const& expression, Want want, TypeRef expected)
         Span const span = expression.operand->span;
         auto problem =
             diagnostic(Code::S0005, span, "nothing to catch: {} is not an error union", show(type));
-        if (expression.operand->kind == ast::ExprKind::try_) {
-            Span const tried = static_cast<ast::Wrapped const*>(expression.operand)->operand->span;
-            problem.suggest("remove `try`, which propagates the error before `catch` sees it")
-                .fix({{{span.file, span.begin, tried.begin}, ""}}, "remove `try`");
-        }
         explain_enlist(problem, *operand, "catch");
         report(std::move(problem));
     }

@@ -105,7 +105,6 @@ Stmt* NestedDeclarations::nested_function(ast::Function const& function, Span sp
     closure_syntax.parameters = parameters;
     closure_syntax.result = function.result;
     closure_syntax.body = function.body;
-    closure_syntax.func_form = true;
     auto* made = statement_node<Let>(StmtKind::let, span);
     // The name is declared before the body is checked, so that the function can call itself.
     made->local = declare(function.name.text, function.name.span, any(function.name.span),

@@ -364,15 +364,9 @@ Stmt* Statements::assign(ast::Assign const& syntax)
 
 Stmt* Statements::expression_statement(ast::ExprStmt const& syntax, Want want)
 {
-    // `requires e`, `ensures e` and `invariant e` are parsed as calls without parentheses.
-    if (auto const* call = ast::get_if<ast::Call>(syntax.value); call && call->command) {
-        if (auto const* name = ast::get_if<ast::NameExpr>(call->callee);
-            name &&
-            (name->name.text == "requires" || name->name.text == "ensures" ||
-             name->name.text == "invariant") &&
-            !find_local(name->name.text) && !body_.context.scope->find(name->name.text)) {
-            return parts_.contracts.contract_statement(*call, name->name.text, syntax.span);
-        }
+    if (auto const* call = ast::get_if<ast::Call>(syntax.value); call && call->contract) {
+        return parts_.contracts.contract_statement(
+            *call, ast::as<ast::NameExpr>(*call->callee).name.text, syntax.span);
     }
     Expr* value = as_statement(syntax.value, want, DroppedValue::Place::statement);
     bool const jump_guarded = syntax.guard.condition && value->kind == ExprKind::return_;

@@ -78,7 +78,6 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
         return parts_.operators.range(ast::as<ast::Range>(*expression));
     case Kind::pipe:
         return parts_.calls.pipe(ast::as<ast::Pipe>(*expression), expected);
-    case Kind::try_:
     case Kind::propagate:
         return parts_.errors.propagate(ast::as<ast::Wrapped>(*expression));
     case Kind::unwrap:
@@ -115,8 +114,6 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
         return parts_.cases.enum_literal(ast::as<ast::Literal>(*expression), expected);
     case Kind::struct_literal:
         return parts_.structs.struct_literal(ast::as<ast::Literal>(*expression), expected);
-    case Kind::anonymous_literal:
-        return parts_.structs.anonymous_literal(ast::as<ast::Literal>(*expression), expected);
     case Kind::table:
         return parts_.literals.table(ast::as<ast::Table>(*expression), expected);
     case Kind::return_:
@@ -134,12 +131,6 @@ Expr* Expressions::by_kind(ast::Expr const* expression, Want want, TypeRef expec
         return comptime(ast::as<ast::Wrapped>(*expression), want, expected);
     case Kind::with_context:
         return parts_.contexts.tail(ast::as<ast::WithContext>(*expression), want, expected);
-    case Kind::slice_literal: {
-        auto const& literal = ast::as<ast::Many>(*expression);
-        TypeRef const element = types().read(literal.type);
-        return coerce(parts_.literals.array(literal, environment_.list(element)),
-                      environment_.slice(element));
-    }
     case Kind::at_call:
         return fail(Code::S0002, span, "there is no function `@{}`",
                     ast::as<ast::AtCall>(*expression).name.text);

@@ -56,7 +56,6 @@ class Structs : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    Expr* anonymous_literal(ast::Literal const& literal, TypeRef expected);
     Expr* struct_literal(ast::Literal const& literal, TypeRef expected);
     /// Checks the fields of a literal, which may be named, shorthand or positional.
     Expr* construct(TypeRef type, ast::List<ast::FieldInit> fields, Span span);

@@ -10,23 +10,6 @@ namespace janus::semantics {
 
 // -- structs
 
-Expr* Structs::anonymous_literal(ast::Literal const& literal, TypeRef expected)
-{
-    TypeRef const wanted = expected_inside(expected, TypeKind::structure);
-    if (wanted && has_literals(wanted)) {
-        return construct(wanted, literal.fields, literal.span);
-    }
-    if (expected && resolve(expected)->kind == TypeKind::error) {
-        for (ast::FieldInit const& field : literal.fields) {
-            check(field.value);
-        }
-        return error_node(literal.span);
-    }
-    return fail(
-        Diagnostic{Code::S2002, literal.span, "cannot infer the struct type of `.{ … }`"}.suggest(
-            "name the struct: `Name { … }`"));
-}
-
 /// Infers type arguments from the expected type, so that `Box { … }` can be a `Box[Json]`.
 static TypeRef as_expected(Inference& inference, TypeRef type, TypeRef expected)
 {

@@ -26,8 +26,7 @@ static std::optional<std::vector<ast::FieldInit>> as_fields(ast::Table const& li
 /// Returns whether the value can only take its type from the values before it, as `.Red` does.
 static bool needs_expected_type(ast::Expr const& value)
 {
-    return value.kind == ast::ExprKind::enum_literal || value.kind == ast::ExprKind::closure ||
-           value.kind == ast::ExprKind::anonymous_literal;
+    return value.kind == ast::ExprKind::enum_literal || value.kind == ast::ExprKind::closure;
 }
 
 /// Returns whether the keys are distinct names, and each value has a type of its own.

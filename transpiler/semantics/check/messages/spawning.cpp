@@ -19,15 +19,9 @@ Expr* Spawning::spawn(ast::Spawn const& expression)
     }
     ast::Expr const* target = expression.target;
     ast::List<ast::Argument> arguments;
-    std::vector<ast::Argument> more;
     if (auto const* call = ast::get_if<ast::Call>(target)) {
         target = call->callee;
         arguments = call->arguments;
-    } else if (!expression.more.empty()) {
-        for (ast::Expr* value : expression.more) {
-            more.push_back({.name = {}, .value = value});
-        }
-        arguments = list(more);
     }
     ActorClass const named = named_actor(target);
     Symbol const symbol = named.symbol;

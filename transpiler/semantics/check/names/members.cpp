@@ -354,7 +354,7 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
     colon.low = argument.value;
     colon.high = argument.slice_end;
     colon.exclusive = true;
-    auto const* bounds = argument.slice ? &colon : ast::get_if<ast::Range>(argument.value);
+    auto const* bounds = argument.slice_step ? &colon : ast::get_if<ast::Range>(argument.value);
     if (bounds) {
         TypeRef const number = scalar(TypeKind::i64);
         Slice parts;

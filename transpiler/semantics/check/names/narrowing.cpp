@@ -147,7 +147,6 @@ private:
             return expression(ast::as<ast::Cast>(*node).operand);
         case ast::ExprKind::with_context:
             return expression(ast::as<ast::WithContext>(*node).operand);
-        case ast::ExprKind::try_:
         case ast::ExprKind::propagate:
         case ast::ExprKind::unwrap:
         case ast::ExprKind::await:
@@ -168,9 +167,6 @@ private:
             return block(ast::as<ast::Catch>(node).body);
         case ast::ExprKind::spawn:
             expression(ast::as<ast::Spawn>(node).target);
-            for (ast::Expr const* one : ast::as<ast::Spawn>(node).more) {
-                expression(one);
-            }
             for (ast::Argument const& option : ast::as<ast::Spawn>(node).options) {
                 expression(option.value);
             }
@@ -214,14 +210,12 @@ private:
             return;
         case ast::ExprKind::array:
         case ast::ExprKind::tuple:
-        case ast::ExprKind::slice_literal:
             for (ast::Expr const* one : static_cast<ast::Many const&>(node).elements) {
                 expression(one);
             }
             return;
         case ast::ExprKind::enum_literal:
         case ast::ExprKind::struct_literal:
-        case ast::ExprKind::anonymous_literal:
             for (ast::FieldInit const& field : static_cast<ast::Literal const&>(node).fields) {
                 expression(field.value);
             }

@@ -139,15 +139,13 @@ static Truth evaluate(ast::Expr const* condition, std::string_view name,
 
 // -- contexts
 
-/// Returns the call that a `with` clause applies to, looking through `await`, `try`, `?` and
-/// parentheses.
+/// Returns the call that a `with` clause applies to, looking through `await`, `?` and parentheses.
 static ast::Expr const* call_inside(ast::Expr const* expression)
 {
     for (;;) {
         switch (expression->kind) {
         case ast::ExprKind::paren:
         case ast::ExprKind::await:
-        case ast::ExprKind::try_:
         case ast::ExprKind::propagate:
             expression = static_cast<ast::Wrapped const*>(expression)->operand;
             continue;

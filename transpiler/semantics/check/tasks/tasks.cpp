@@ -80,16 +80,11 @@ Expr* Tasks::spawn_value(ast::Spawn const& expression, Expr* nursery)
     if (auto const* call = ast::get_if<ast::Call>(target)) {
         return spawn_call(*call, nursery, expression.span);
     }
-    // `spawn f` and `spawn f, a` are calls without parentheses.
+    // `spawn f` is a call without parentheses.
     ast::Call call;
     call.kind = ast::ExprKind::call;
     call.span = expression.span;
     call.callee = expression.target;
-    std::vector<ast::Argument> arguments;
-    for (ast::Expr* value : expression.more) {
-        arguments.push_back({.name = {}, .value = value});
-    }
-    call.arguments = list(arguments);
     return spawn_call(call, nursery, expression.span);
 }
 

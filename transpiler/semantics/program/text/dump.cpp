@@ -625,8 +625,6 @@ std::string_view kind_name(VariantsKind kind)
         return "enum";
     case VariantsKind::flags:
         return "flags";
-    case VariantsKind::union_:
-        return "union";
     case VariantsKind::message:
         return "message";
     case VariantsKind::error:

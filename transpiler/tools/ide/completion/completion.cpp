@@ -97,7 +97,6 @@ private:
         case TokenKind::keyword_func:
         case TokenKind::keyword_struct:
         case TokenKind::keyword_enum:
-        case TokenKind::keyword_union:
         case TokenKind::keyword_trait:
             return true;
         case TokenKind::keyword_let:

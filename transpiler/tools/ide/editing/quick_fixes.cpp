@@ -107,8 +107,7 @@ std::optional<Fix> add_handlers_to(Cursor const& at, ast::Actor const& syntax,
                                   : tokens.first_from(receive.span.begin) + 1;
     last += tokens.kind(last + 1) == TokenKind::comma ? 1U : 0U;
     std::string const prefix =
-        fmt::format("{}{}{}", indentation_at(at.source(), receive.span.begin), indentation_step,
-                    receive.arms.empty() || receive.arms.front().bar ? "| " : "");
+        fmt::format("{}{}| ", indentation_at(at.source(), receive.span.begin), indentation_step);
     return insert_arms(at.source(), tokens, last, prefix, patterns);
 }
 

@@ -129,12 +129,11 @@ bool begins_declaration(Tokens const& tokens, std::uint32_t first)
 {
     using enum TokenKind;
     if (tokens.kind(first) == keyword_if) {
-        return is_among(tokens.kind(first - 1), {newline, semicolon, keyword_do, brace_open,
-                                                 fat_arrow, arrow, paren_close});
+        return is_among(tokens.kind(first - 1), {newline, semicolon, keyword_do, fat_arrow});
     }
     return is_among(tokens.kind(first),
                     {keyword_let, keyword_const, keyword_var, keyword_for, keyword_while}) ||
-           is_among(tokens.kind(first + 1), {walrus, colon}); // The colon follows a label.
+           tokens.kind(first + 1) == colon; // The colon follows a label.
 }
 
 /// Returns the variables that the statement declares, in order. It uses the index, because the
@@ -168,7 +167,7 @@ std::vector<Edit> keep_parameter_name(Tokens const& tokens, Span name, Local con
         return {};
     }
     std::uint32_t first = tokens.first_from(name.begin);
-    while (is_among(tokens.kind(first - 1), {word_mut, word_comptime, ampersand, star})) {
+    while (is_among(tokens.kind(first - 1), {word_mut, word_comptime, ampersand})) {
         --first;
     }
     return {insert_before(tokens.span(first), fmt::format("@was(\"{}\") ", parameter.name))};
@@ -331,7 +330,7 @@ std::vector<Edit> keep_function_name(OutlineEntry entry, source::SourceFile cons
     using enum TokenKind;
     Tokens const tokens{file};
     std::uint32_t const first = tokens.first_from(entry.span.begin);
-    if (is_among(tokens.kind(first - 1), {keyword_pub, word_export})) {
+    if (tokens.kind(first - 1) == keyword_pub) {
         entry.span.begin = tokens.span(first - 1).begin;
     }
     return keep_member_name(entry, file, new_name);
