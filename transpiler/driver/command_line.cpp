@@ -42,11 +42,6 @@ void add_language_options(CLI::App& app, CommandLine& line, OptionWords& words)
     app.add_flag("--strict-receive", analyze.strict_receive,
                  "A `receive` must handle every variant of its protocol")
         ->group(group);
-    app.add_flag("--lenient", analyze.lenient, "Accept more of what older compilers accepted")
-        ->group(group);
-    app.add_flag("--implicit-interp", analyze.implicit_interpolation,
-                 "\"{name}\" is interpolated in every string passed to print")
-        ->group(group);
     std::string const problems = "Diagnostics";
     app.add_option("-W", words.warnings,
                    "-WCODE enables a warning, -Wno-CODE disables it, -Werror rejects all warnings")

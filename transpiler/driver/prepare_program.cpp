@@ -72,11 +72,10 @@ std::string run_key(CommandLine const& line, Toolchain const& toolchain,
         }
     }
     semantics::AnalyzeOptions const& analyze = options.analyze;
-    for (bool flag :
-         {analyze.wrap, analyze.strict, analyze.strict_receive, analyze.lenient,
-          analyze.implicit_interpolation, analyze.tests, analyze.tests_of_imports,
-          options.test_main, options.needs_named_store, options.load.no_main, line.json,
-          line.simulates, options.policy.warnings_are_errors, line.command == Command::build}) {
+    for (bool flag : {analyze.wrap, analyze.strict, analyze.strict_receive, analyze.tests,
+                      analyze.tests_of_imports, options.test_main, options.needs_named_store,
+                      options.load.no_main, line.json, line.simulates,
+                      options.policy.warnings_are_errors, line.command == Command::build}) {
         hash.add(std::uint64_t{flag});
     }
     for (auto const* codes :

@@ -99,8 +99,6 @@ public:
         }
         // All modules are checked with the same options, so the most permissive ones apply.
         options_.wrap |= target.analyze.wrap;
-        options_.lenient |= target.analyze.lenient;
-        options_.implicit_interpolation |= target.analyze.implicit_interpolation;
         if (!target.analyze.profile.empty()) {
             options_.profile = "cluster";
         }

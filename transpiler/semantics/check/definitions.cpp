@@ -359,21 +359,14 @@ Stmt* make_script_values(Environment& environment, ScriptValue& shared)
 // A method changes its receiver if it assigns to a field of `self`, or calls a method on `self`
 // that does. Mutually recursive methods are resolved together, after all bodies have been checked.
 
-/// Older compilers allowed assignments to a `let`, so `--lenient` turns it into a `var`.
-bool report_immutable(Environment& environment, Local& local, Diagnostic problem)
+void report_immutable(Environment& environment, Local& local, Diagnostic problem)
 {
     if (!local.copied_from.empty()) {
         problem.suggest(std::string(help_for_copied_part))
             .fix({insert_before(local.copied_from, "&mut ")}, "borrow the value with `&mut`");
     }
-    bool const allowed = environment.options.lenient && local.kind == LocalKind::variable;
-    if (allowed) {
-        local.mutable_ = true;
-        problem.severity = diagnostics::Severity::warning;
-    }
     environment.report(
         std::move(problem.at(local.span, fmt::format("`{}` declared here", local.name))));
-    return allowed;
 }
 
 void record_mutation(Environment& environment, Local& local, Function* caller,

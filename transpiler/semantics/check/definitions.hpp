@@ -57,8 +57,8 @@ Stmt* make_script_values(Environment& environment, ScriptValue& value);
 void record_mutation(Environment& environment, Local& local, Function* caller,
                      std::string_view method, Span receiver);
 
-/// Reports a change of a `let` or a parameter. Returns true if `--lenient` allows the change.
-bool report_immutable(Environment& environment, Local& local, Diagnostic problem);
+/// Reports a change of a `let` or a parameter.
+void report_immutable(Environment& environment, Local& local, Diagnostic problem);
 
 /// Revisits `receiver_uses` until a fixed point is reached, and records the calls whose method
 /// turned out to change its receiver.

@@ -9,12 +9,10 @@ namespace janus::semantics {
 enum class Profile { core, service, cluster, sovereign, compute, script };
 
 struct AnalyzeOptions {
-    std::string profile;         // --profile; if empty, the module's directive or `cluster`
-    bool wrap = false;           // --wrap
-    bool strict = false;         // --strict
-    bool strict_receive = false; // --strict-receive
-    bool lenient = false;        // --lenient
-    bool implicit_interpolation = false;
+    std::string profile;           // --profile; if empty, the module's directive or `cluster`
+    bool wrap = false;             // --wrap
+    bool strict = false;           // --strict
+    bool strict_receive = false;   // --strict-receive
     bool separate_modules = false; // other runs of janusc translate the imported modules
     bool tests = false;            // check the `test` blocks of the files on the command line
     bool tests_of_imports = false; // with `tests`, also check those of the imported modules

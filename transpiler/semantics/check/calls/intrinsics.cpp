@@ -245,17 +245,7 @@ Expr* Intrinsics::displayed(Expr* value)
 
 Expr* Intrinsics::print_call(Intrinsic which, ast::Call const& expression)
 {
-    std::vector<Expr*> arguments;
-    for (ast::Argument const& argument : expression.arguments) {
-        if (argument.value) {
-            bool const interpolate =
-                environment_.options.implicit_interpolation && arguments.empty();
-            Expr* value = interpolate ? log_message(argument.value)
-                                      : check(argument.value, type_of_null(argument.value));
-            arguments.push_back(displayed(value));
-        }
-    }
-    return intrinsic(which, std::move(arguments), scalar(TypeKind::void_), expression.span);
+    return intrinsic(which, values(expression.arguments), scalar(TypeKind::void_), expression.span);
 }
 
 /// Checks the message of a `log` call. In a plain string literal, `{name}` and `{name.field}` are

@@ -125,7 +125,7 @@ bool Places::check_assignable(Expr* target, Span span)
             body_.actor && local->kind != LocalKind::state &&
             std::ranges::any_of(body_.actor->state_locals,
                                 [&](Local const* state) { return state->name == name; });
-        return report_immutable(
+        report_immutable(
             environment_, *local,
             diagnostic(Code::S0004, span, "cannot assign to immutable binding `{}`", name)
                 .suggest(hides_state ? fmt::format("this binding shadows the state field `{0}`; "
@@ -133,6 +133,7 @@ bool Places::check_assignable(Expr* target, Span span)
                                                    name)
                          : local->kind == LocalKind::parameter ? "copy the parameter into a `var`"
                                                                : "declare it with `var`"));
+        return false;
     }
     Expr const* const base = &variable_of(*target);
     if (base->kind == ExprKind::global) {
