@@ -21,12 +21,12 @@ actor Room(name: String) implements RoomMsg do
 
     receive do
     | Say { from, text } => do
-        if text.len() > 0 and not from.starts_with("_") do
+        if text.len > 0 and not from.starts_with("_") do
             lines.push(from ++ ": " ++ text)
         end
       end
     | history { count, reply } => do
-        var start := lines.len() - count
+        var start := lines.len - count
         if start < 0 do
             start = 0
         end

@@ -208,7 +208,7 @@ constexpr Explanation explanations[] = {
      "encoded. A type cannot be decoded if its JSON is ambiguous, as for `T ! E` or `[??T]`. A\n"
      "field that holds a function is omitted, so decoding requires a default for it.",
      "struct Job { name: String, on_done: fn() }\n"
-     "func main() do println(json.decode[Job](\"{}\").is_ok()) end\n"},
+     "func main() do println(json.decode[Job](\"{}\").is_ok) end\n"},
     {Code::S2031,
      "CMake and `janusc compile` translate each module without its importers. This program uses\n"
      "a module in a way that would need other C++, for example with an impl that changes `self`\n"

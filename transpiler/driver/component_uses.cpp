@@ -11,17 +11,27 @@ namespace {
 
 /// The prelude's headers that `core` does not implement, each with its component.
 constexpr std::pair<std::string_view, std::string_view> component_headers[] = {
-    {"janus/calendar.hpp", "stdlib"},  {"janus/detail/files/c_style.hpp", "stdlib"},
-    {"janus/encoding.hpp", "stdlib"},  {"janus/files.hpp", "stdlib"},
-    {"janus/url.hpp", "stdlib"},       {"janus/date.hpp", "stdlib"},
-    {"janus/json.hpp", "stdlib"},      {"janus/json_decode.hpp", "stdlib"},
-    {"janus/http.hpp", "net"},         {"janus/net.hpp", "net"},
-    {"janus/http_events.hpp", "net"},  {"janus/http_handlers.hpp", "net"},
-    {"janus/jwt.hpp", "jwt"},          {"janus/passwords.hpp", "passwords"},
-    {"janus/regex.hpp", "regex"},      {"janus/grain.hpp", "grains"},
-    {"janus/grain_ref.hpp", "grains"}, {"janus/cluster.hpp", "cluster"},
-    {"janus/group.hpp", "cluster"},    {"janus/sim.hpp", "sim"},
-    {"janus/sql.hpp", "sql"},          {"janus/api.hpp", "api"},
+    {"janus/calendar.hpp", "stdlib"},
+    {"janus/encoding.hpp", "stdlib"},
+    {"janus/files.hpp", "stdlib"},
+    {"janus/url.hpp", "stdlib"},
+    {"janus/date.hpp", "stdlib"},
+    {"janus/json.hpp", "stdlib"},
+    {"janus/json_decode.hpp", "stdlib"},
+    {"janus/http.hpp", "net"},
+    {"janus/net.hpp", "net"},
+    {"janus/http_events.hpp", "net"},
+    {"janus/http_handlers.hpp", "net"},
+    {"janus/jwt.hpp", "jwt"},
+    {"janus/passwords.hpp", "passwords"},
+    {"janus/regex.hpp", "regex"},
+    {"janus/grain.hpp", "grains"},
+    {"janus/grain_ref.hpp", "grains"},
+    {"janus/cluster.hpp", "cluster"},
+    {"janus/group.hpp", "cluster"},
+    {"janus/sim.hpp", "sim"},
+    {"janus/sql.hpp", "sql"},
+    {"janus/api.hpp", "api"},
 };
 
 /// Walks the declarations and the code of a program, and records each use of a component.

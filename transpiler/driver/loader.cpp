@@ -369,7 +369,7 @@ private:
         semantics::ResolvedImport found{&import, -1, {}, find_header(importer, import)};
         if (import.kind == ast::Import::Kind::use_foreign ||
             import.kind == ast::Import::Kind::graft) {
-            found.module = semantics::is_graft(import) ? resolve_graft(importer, import) : -1;
+            found.module = import.language == "zig" ? resolve_graft(importer, import) : -1;
             return found;
         }
         std::string const wanted = import_text(import);

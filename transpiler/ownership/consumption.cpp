@@ -264,7 +264,7 @@ private:
             }
         }
         auto const arguments = arguments_of(call);
-        if (library_method(call, {"fold", "reduce"})) {
+        if (library_method(call, {"fold"})) {
             return transfer(arguments[1], {});
         }
         Function const* const callee = call.kind == ExprKind::call

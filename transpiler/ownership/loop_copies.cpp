@@ -160,8 +160,7 @@ private:
         } else if (library_method(call, {"skip", "take", "chain", "union", "concat"}) &&
                    is_target(receiver) && !is_iterator(call.type)) {
             report(receiver, "This method builds a new value. Change the variable in place.");
-        } else if (library_method(call,
-                                  {"fold", "reduce", "each", "map", "flat_map", "filter_map"}) &&
+        } else if (library_method(call, {"fold", "each", "map", "flat_map", "filter_map"}) &&
                    receiver.type->kind != TypeKind::option &&
                    receiver.type->kind != TypeKind::result) {
             callbacks_.insert(call.arguments.back());

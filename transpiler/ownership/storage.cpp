@@ -198,7 +198,7 @@ std::optional<EntryAccess> entry_read(Expr const& node)
 
 std::optional<EntryAccess> entry_write(Expr const& node)
 {
-    return entry_of_map(library_method(node, {"set", "put", "insert"}));
+    return entry_of_map(library_method(node, {"set"}));
 }
 
 std::optional<EntryAccess> entry_write(Assign const& assignment)

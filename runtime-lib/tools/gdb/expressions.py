@@ -1,5 +1,5 @@
 """Evaluates Janus expressions for conditions, log points and watches, as `$janus("count > 1")`.
-They may contain variables, literals, fields, indexes, operators, `len()`, `is_empty()` and
+They may contain variables, literals, fields, indexes, operators, `len`, `is_empty` and
 `contains(x)`. Nothing in the program is called. Python parses them, because this part of Janus
 differs from Python only in a few tokens."""
 
@@ -133,6 +133,13 @@ class JanusEvaluator(ast.NodeVisitor):
     def visit_Attribute(self, node):
         name = node.attr[1:]
         shape = self.shape(node.value)
+        if name in ("len", "is_empty") and shape.kind in ("string", "array", "map"):
+            if shape.type.name.startswith("janus::List<"):
+                length = janus_elements(shape.value)[1]
+            else:
+                parts = shape.text.encode() if shape.kind == "string" else shape.parts()
+                length = sum(1 for _ in parts)
+            return length if name == "len" else length == 0
         for field, value in shape.parts() if shape.kind in ("record", "tuple") else ():
             if field == name:
                 return value
@@ -153,22 +160,15 @@ class JanusEvaluator(ast.NodeVisitor):
         if isinstance(node.func, ast.Name) and node.func.id == "case":
             return JanusCase(node.args[0].value)
         method = node.func.attr[1:] if isinstance(node.func, ast.Attribute) else None
-        if (method, len(node.args)) not in (("len", 0), ("is_empty", 0), ("contains", 1)):
-            raise gdb.GdbError("The debugger can call only `len`, `is_empty` and `contains`.")
+        if (method, len(node.args)) != ("contains", 1):
+            raise gdb.GdbError("The debugger can call only `contains`.")
         shape = self.shape(node.func.value)
         if shape.kind not in ("string", "array", "map"):
             raise gdb.GdbError(f"The debugger can call `{method}` only on strings and collections.")
-        if method == "contains" and shape.kind == "string":
+        if shape.kind == "string":
             return self.plain(node.args[0]) in shape.text
-        if method == "contains":
-            elements = (key if shape.kind == "map" else value for key, value in shape.parts())
-            return self.plain(node.args[0]) in map(janus_plain, elements)
-        if shape.type.name.startswith("janus::List<"):
-            length = janus_elements(shape.value)[1]
-        else:
-            parts = shape.text.encode() if shape.kind == "string" else shape.parts()
-            length = sum(1 for _ in parts)
-        return length if method == "len" else length == 0
+        elements = (key if shape.kind == "map" else value for key, value in shape.parts())
+        return self.plain(node.args[0]) in map(janus_plain, elements)
 
     def visit_BoolOp(self, node):
         combine = all if isinstance(node.op, ast.And) else any

@@ -81,7 +81,7 @@ def go_project(root, files):
 # The snippets go into a method, plain functions, a handler, a function that waits, a function that
 # every file calls, and a generic function that every file instantiates.
 JANUS_SNIPPETS = [
-    Snippet("return sum - percent", ["sum += self.lines.len() as i64 * self.id"]),
+    Snippet("return sum - percent", ["sum += self.lines.len as i64 * self.id"]),
     Snippet("if total > limit", ["let rest# = clamp_to(limit - order.total(), 0, limit)"]),
     Snippet("let items = order", ['log.info($"order {order.id} is {size}")']),
     Snippet("return counts", ["for order in orders do", '    counts.set("all", #)', "end"]),
@@ -89,7 +89,7 @@ JANUS_SNIPPETS = [
     Snippet("if not taken", ['let left# = stock.ask(.Count { item: order.customer }) ?? 0']),
     Snippet("return order", ['order.add("nut", order.lines.map(|line| line.count).sum())']),
     Snippet("return scaled / 100", ["let rounded# = (scaled + rate.abs()) / 100"], True),
-    Snippet("return null when", ["let half# = items.len() / 2"], True),
+    Snippet("return null when", ["let half# = items.len / 2"], True),
 ]
 GO_SNIPPETS = [
     Snippet("return sum - base", ["sum += len(self.Lines) * self.Id"]),

@@ -25,7 +25,7 @@ TEST_CASE("the registry names every code once", "[diagnostics]")
     CHECK(names.size() > 60);
     CHECK_FALSE(find_code("X0001"));
     CHECK(info(Code::W0006).on_by_default);
-    CHECK_FALSE(info(Code::W0100).on_by_default);
+    CHECK_FALSE(info(Code::W0002).on_by_default);
 }
 
 TEST_CASE("a diagnostic renders in the documented form", "[diagnostics]")
@@ -124,7 +124,7 @@ TEST_CASE("the policy decides which diagnostics are shown and their severity", "
     };
     using Counts = std::pair<std::size_t, std::size_t>;
     Policy enabled;
-    enabled.enabled = {Code::W0100};
+    enabled.enabled = {Code::W0002};
     Policy disabled;
     disabled.disabled = {Code::W0006, Code::S0001};
     Policy promoted;
@@ -132,8 +132,8 @@ TEST_CASE("the policy decides which diagnostics are shown and their severity", "
     Policy strict;
     strict.warnings_are_errors = true;
     CHECK(count({}, Code::W0006) == Counts{0, 1});
-    CHECK(count({}, Code::W0100) == Counts{0, 0});
-    CHECK(count(enabled, Code::W0100) == Counts{0, 1});
+    CHECK(count({}, Code::W0002) == Counts{0, 0});
+    CHECK(count(enabled, Code::W0002) == Counts{0, 1});
     CHECK(count(disabled, Code::W0006) == Counts{0, 0});
     CHECK(count(disabled, Code::S0001) == Counts{1, 0});
     CHECK(count(promoted, Code::W0006) == Counts{1, 0});

@@ -75,7 +75,7 @@ store = Store("postgresql")
 old_janusc = Path(os.environ.get(f"JANUS_BUILD_OF_{commit}") or build_commit(), "bin/janusc")
 old = run(old_janusc, "run", "--no-run", bank, env={"JANUS_CACHE_DIR": Path(work, "old-cache")})
 bank.write_text(re.sub(r"(\.all\(|\.by_payments\(from: \d)\)", r"\1, limit: null)",
-                       bank.read_text()).replace("(, ", "("))
+                       bank.read_text()).replace("(, ", "(").replace(".len()", ".len"))
 new = run("janusc", "run", "--no-run", bank)
 
 single = start(old, "first")

@@ -17,7 +17,7 @@ grain Diary(owner: String) implements DiaryMsg do
     end
     receive do
         | Write => do
-            days.push($"day {days.len()}")
+            days.push($"day {days.len}")
             self.remind("print", after: 24.hours)
         end
     end
@@ -32,7 +32,7 @@ test "one day" do Diary("ann").ask(.Write)? end
 """
 Path("old").mkdir()
 Path("old/diary.jan").write_text(PROGRAM)
-check = 'on_activate do assert(days.len() < 300, "too many days") end\n    on_reminder'
+check = 'on_activate do assert(days.len < 300, "too many days") end\n    on_reminder'
 Path("diary.jan").write_text(PROGRAM.replace("on_reminder", check))
 rehearse = ["janusc", "test", "--upgrade-from", "old", "--seeds", 1, "diary.jan"]
 expect_output("the upgrade and the rollback passed", *rehearse)

@@ -40,7 +40,7 @@ actor Stock implements StockMsg do
 end
 
 func number_of(names: [String]) -> i64 do
-    return names.len()
+    return names.len
 end
 
 actor Shop(stock: ActorRef[StockMsg]) implements ShopMsg do
@@ -75,7 +75,7 @@ actor Shop(stock: ActorRef[StockMsg]) implements ShopMsg do
             println(items[count].name)
         end
         | Count(reply) => do
-            reply.send(stock.ask(.Look, timeout: 1.hours.millis()) ?? 0)
+            reply.send(stock.ask(.Look, timeout: 1.hours.millis) ?? 0)
         end
     end
 end
@@ -88,7 +88,7 @@ func main() do
     shop.send(.Deliver { item: Item { name: "cup", price: 3 }, size: .Small })
     shop.send(.Settle)
     shop.send(.Order { customer: "Bob", wanted: ["lamp", "cup"] })
-    println(shop.ask(.Count, timeout: 1.hours.millis()) ?? 0) // time passes while gdb stops it
+    println(shop.ask(.Count, timeout: 1.hours.millis) ?? 0) // time passes while gdb stops it
 end
 TEXT
 
@@ -144,7 +144,7 @@ expect_lines 'stock = Stock <2>' 'shop = Shop <3>' \
     'names = {"lamp", "cup"}, prices = {12, 3}' \
     'ranks = {[3] = "cup", [12] = "lamp"}, dearest = {12, 7, 3}' \
     'last = {name = "cup", price = 3}, none_yet = null, news = Channel = {12, 3}' \
-    'return names.len()' 'Value returned is $2 = 2' \
+    'return names.len' 'Value returned is $2 = 2' \
     'println(customer, " wants ", count)' 'println(items[count].name)' '= 2' \
     'a reply from Shop <3>' 'a message' 'ShopMsg.Order' \
     'exception thrown' "at $work/shop.jan:$crash" 'Saved corefile'
@@ -171,7 +171,7 @@ run
 janus next
 janus next
 continue
-print \$janus("items[1].price * prices.len()")
+print \$janus("items[1].price * prices.len")
 kill
 TEXT
 run run --gdb shop.jan <commands

@@ -18,6 +18,7 @@ janus_add_driver_test(compile)
 janus_add_driver_test(doc)
 janus_add_driver_test(explain)
 janus_add_driver_test(fmt)
+janus_add_driver_test(guessed_names)
 janus_add_driver_test(import_assumptions)
 janus_add_driver_test(linked_modules)
 set_tests_properties("${JANUS_TEST_PREFIX}driver/linked_modules"

@@ -23,7 +23,7 @@ end
 func main() -> !void do
     if args() == ["overflow"] do
         var stored := 0
-        while Heap(0).ask(.Add).is_ok() do stored += 1 end
+        while Heap(0).ask(.Add).is_ok do stored += 1 end
         fs.remove("disk/ballast")?
         cluster.idle() // the write whose caller has timed out is repeated until it succeeds
         println(Heap(0).ask(.Add)? - stored)

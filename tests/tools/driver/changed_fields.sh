@@ -13,7 +13,7 @@ message Msg { Fill, Show }
 
 grain Cart implements Msg do
     var lines: [Line]
-    var by_name: Map[String, Line]
+    var by_name: HashMap[String, Line]
     receive do
         | Fill => do
             lines.push(Line { name: "cup", colour: "red" })
@@ -45,7 +45,7 @@ grain Score(player: String) implements Msg do
     receive do | _ => coins += 21 end
 end
 func main() -> !void do
-    if args().is_empty() do Cart().ask(.Show)?; return end
+    if args().is_empty do Cart().ask(.Show)?; return end
     for one in [Cart(), Shelf(), Wrong(), Purse(), Score("ann")] do one.ask(.Fill)? end
 end
 TEXT
@@ -66,7 +66,7 @@ message Msg { Fill, Show, Crash }
 
 grain Cart implements Msg do
     var lines: [Line]
-    var by_name: Map[String, Line]
+    var by_name: HashMap[String, Line]
     receive do
         | Fill => lines.push(Line { name: "jug" })
         | _ => println(lines, " ", by_name)

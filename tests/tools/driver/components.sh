@@ -104,7 +104,7 @@ func main() -> !void do
     let root = spawn Root
     println(root.child("echo").ask(.Echo { text: "hello" })?, " ", Limits.current().seats)
     cluster.idle()
-    cluster.run() when getpid() == 0 and now().millis() == random_int(0, 1)
+    cluster.run() when getpid() == 0 and now().millis == random.int(0, 1)
 end
 TEXT
 printf '[project]\nentry = "main.jan"\ncomponents = []\n' >janus.toml

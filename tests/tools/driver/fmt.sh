@@ -70,8 +70,6 @@ expect_code 0
 
 "$janusc" fmt - <"$here/old_forms/syntax.jan" >canonical.jan
 diff "$here/old_forms/syntax.formatted" canonical.jan || fail "old syntax is not canonical"
-run check "$here/old_forms/names.jan"
-expect_code 0
 
 printf 'func main() do\nprintln(1)\nend\n' >loose.jan
 "$janusc" fmt - <loose.jan >from_input.jan || fail "standard input was refused"

@@ -38,7 +38,7 @@ end
 
 func note(key: String, data: String, text: String, rate: f32, shop: i64) -> bool do
     Account().ask(.Note { data: json.parse(data).unwrap(), text: Text { json: text },
-        rates: [rate, 0.1], shop: Shop(shop) }, key: $"note {key}").is_ok()
+        rates: [rate, 0.1], shop: Shop(shop) }, key: $"note {key}").is_ok
 end
 
 func repeat_note(key: String) do
@@ -53,7 +53,7 @@ func repeat_note(key: String) do
 end
 
 func book(seats: HashMap[String, Seat], remark: String) -> bool do
-    Account().ask(.Book { seats: seats, remark: remark }, key: $"book {remark.len}").is_ok()
+    Account().ask(.Book { seats: seats, remark: remark }, key: $"book {remark.len}").is_ok
 end
 
 func repeat_booking(remark: String) do
@@ -68,8 +68,8 @@ end
 func main() do
     repeat_booking("")
     repeat_booking("long".repeat(100))
-    assert(Account().ask(.SignIn { password: "hunter2" }, key: "user").is_ok())
-    assert(not Account().ask(.SignIn { password: "hunter3" }, key: "user").is_ok())
+    assert(Account().ask(.SignIn { password: "hunter2" }, key: "user").is_ok)
+    assert(not Account().ask(.SignIn { password: "hunter3" }, key: "user").is_ok)
     for key in args() do
         repeat_note(key)
         print(Account().ask(.Pay { lines: [Line { price: 30 }] }, key: key), " ")
@@ -107,7 +107,7 @@ grain Quiz implements QuizMsg do
 end
 
 func lose_node() do
-    sleep(random_int(995, 1015))
+    sleep(random.int(995, 1015))
     sim.partition(["node-2"])
     sleep(800)
     sim.kill("node-2")

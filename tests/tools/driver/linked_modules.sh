@@ -42,7 +42,7 @@ func install() do runners.push(|work| do _ = async work() end) end
 JAN
 sed 's/self.count += 1/println(self.count)/; $a func main() do end' changes.jan >harmless.jan
 echo 'func refill() do fill() end' >sibling.jan
-printf 'import hooks\nprintln(stores.len())\n' >script.jan
+printf 'import hooks\nprintln(stores.len)\n' >script.jan
 cp hooks.jan changes.jan other
 printf '[project]\nname = "app"\nentry = "user.jan"\n[dependencies]\ngeo = { path = "geo" }\n' \
     >package/janus.toml

@@ -36,7 +36,7 @@ func main() -> !void do
     if args()[0] == "fan-out" do
         News().ask(.Publish { readers: readers })?
         sleep(10000)
-        assert(Reader.all(limit: 100000)?.len() == readers)
+        assert(Reader.all(limit: 100000)?.len == readers)
     else
         for number in 0..<readers do Reader(number).send(.Vote) end
         sleep(10000)

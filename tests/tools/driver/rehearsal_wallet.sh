@@ -27,7 +27,7 @@ unsafe renamed_grain 'upgrade: .* does not find the stored state of Account' \
     's/\bAccount\b/Purse/g'
 unsafe changed_type 'upgrade: Account.* cannot be loaded' \
     's/entries: \[String\]/entries: [i64]/' \
-    's/entries.push.*/entries.push(amount + 0 * entry.len())/' \
+    's/entries.push.*/entries.push(amount + 0 * entry.len)/' \
     's/entries.join\(", "\)/entries/'
 unsafe required_field 'upgrade: the post AccountMsg.Deposit .* is refused' \
     's/Deposit \{ from: String,/& memo: String,/' 's/Deposit \{ from: owner,/& memo: "",/'

@@ -17,7 +17,7 @@ let events = Channel[String].new(8)
 grain Job implements JobMsg do
     on_reminder(name, scheduled_at) do
         exit(3) when args() == ["interrupt"]
-        events.send($"{scheduled_at.millis()}").unwrap()
+        events.send($"{scheduled_at.millis}").unwrap()
     end
     on_crash(error) do assert(events.try_send($"{error}")) end
     receive do
@@ -30,7 +30,7 @@ func main() -> !void do
     cluster.ready()  // Most modes never reach `cluster.run()`.
     match args()[0] {
         "check" => do
-            for cron in readFile("expressions")?.lines() do
+            for cron in fs.read("expressions")?.lines() do
                 if let Err(e) = time.next_cron(now(), cron) do println(e.message()) end
             end
         end,

@@ -86,9 +86,9 @@ end
 test "reports" do
     fill()?
     Vault("north", "hunter1").ask(.Link { to: Vault("south", "hunter4") })?
-    for how in 0..6 do assert(Vault("north", "hunter1").ask(.Fail { how: how }).is_err()) end
+    for how in 0..6 do assert(Vault("north", "hunter1").ask(.Fail { how: how }).is_err) end
     let login = Login { user: "ann", password: "hunter2" }
-    assert(json.stringify(login).contains("hunter2"))
+    assert(json.encode(login).contains("hunter2"))
     println("masked labels: ", fills.value(["north", "<secret>"]))
     panic("show the history")
 end

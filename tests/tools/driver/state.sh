@@ -25,7 +25,7 @@ grain Pen(area: String, number: i64) implements PenMsg do
     end
 end
 func main() -> !void do
-    if args().is_empty() do
+    if args().is_empty do
         for number in 0..<300 do Pen("north", number).ask(.Fill)? end
     end
     Pen(url.decode("caf%E9"), 1).ask(.Fill)? when args() == ["latin1"]
@@ -213,8 +213,8 @@ grain Shelf[T](code: String) implements Msg do
     receive do | Show => count += 1 end
 end
 func main() -> !void do
-    Shelf[i64]("7").ask(.Show)? when args().is_empty()
-    Price().ask(.Show)? when args().is_empty()
+    Shelf[i64]("7").ask(.Show)? when args().is_empty
+    Price().ask(.Show)? when args().is_empty
     println(Price.by_city("Oslo", limit: null)?.len, " ", Price.by_city("none", limit: null)?.len)
 end
 TEXT

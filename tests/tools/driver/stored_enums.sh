@@ -14,7 +14,7 @@ grain Till(region: Region) implements TillMsg do
     var counts: HashMap[Action, i64]
     receive do
         | Add(reply) => do
-            for _ in 0..<(if log.is_empty() do 20000 else 1 end) do log.push($4) end
+            for _ in 0..<(if log.is_empty do 20000 else 1 end) do log.push($4) end
             counts[$4] = log.len
             reply.send(\$"{log[0]} {log[log.len - 1]} {counts}")
         end

@@ -44,7 +44,7 @@ end
 func main() -> !void do
     let job = Job(["b", "a"])
     println(describe(job.ask(.Replace)?))
-    return when args().is_empty()
+    return when args().is_empty
     if args() == ["local"] do job.ask(.KeepLocal)?; return end
     for node in ["node-2", "node-1"] do
         cluster.migrate(job, node)?

@@ -43,9 +43,9 @@ test "out of bounds" do
     println([1][3])
 end
 test "a condition" do
-    assert([1].is_empty(), "empty list")
+    assert([1].is_empty, "empty list")
 end
-test "too large" do println(zero_bytes(i64.MAX).len()) end
+test "too large" do println(zero_bytes(i64.MAX).len) end
 TEXT
 
 run test sums.jan

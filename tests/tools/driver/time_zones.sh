@@ -17,14 +17,14 @@ func check(zone: String, jump: i64, before: i64, after: i64) -> !bool do
     end
     let first_new_minute = jump + max(after - before, 0) + before
     let start = jump - 2 * 86400
-    return next(start, jump - 60 + before)?.seconds() == jump - 60
-        and next(start, jump + before)?.seconds() == jump + max(before - after, 0)
-        and next(start, first_new_minute + 60)?.seconds() == jump + max(before - after, 0) + 60
+    return next(start, jump - 60 + before)?.seconds == jump - 60
+        and next(start, jump + before)?.seconds == jump + max(before - after, 0)
+        and next(start, first_new_minute + 60)?.seconds == jump + max(before - after, 0) + 60
 end
 
 func main() -> !void do
     var count = 0
-    for line in readFile("jumps")?.lines() do
+    for line in fs.read("jumps")?.lines() do
         let words = line.split(" ")
         let numbers = [1, 2, 3].map(|i| words[i].to_int() ?? 0)
         println("differs: ", line) unless check(words[0], numbers[0], numbers[1], numbers[2])?

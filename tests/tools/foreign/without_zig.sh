@@ -14,7 +14,7 @@ chmod +x zig
 run run main.jan
 expect_code 1 'main.jan:1:1: error[S4010]: a graft needs Zig 0.15' 0.13.0
 
-printf 'use zig "std/core/time.zig"\nfunc main() do println(1) end\n' >plain.jan
+printf 'func main() do println(1) end\n' >plain.jan
 run check plain.jan
 expect_code 0
 

@@ -100,7 +100,7 @@ editorTest("values of the wrong type are converted", {}, (editor) => {
         "type Id = unique i64\n" + func("f(id: Id) -> i64", "id«→ as i64»"),
         read + func("f() -> ?String", "read()«→.ok()»"),
         read + inMain("let text: String = read()«→?»\n    println(text)"),
-        read + inMain("println(read()«→?».len())"),
+        read + inMain("println(read()«→?».len)"),
         func("g() -> !i64", "1") + inMain("println(1 + g()«→?»)"),
         func("g() -> ![i64]", "[1]") + inMain("for n in g()«→?» do println(n) end"),
         func("f(n: i64)", "for i in «→0..<»n do println(i) end"),
@@ -127,10 +127,10 @@ end
     const method = "\n    func f(self, n: i64) do\n        todo()\n    end\n";
     await expectFixes(editor, [
         func("f()«→ -> !void»", 'println(fs.read("a")?)'),
-        func("f() -> «→!»i64", 'let text = fs.read("a")?', "text.len()"),
+        func("f() -> «→!»i64", 'let text = fs.read("a")?', "text.len"),
         error + func("f()«→ -> void ! E»", "fail E.Bad"),
         error + func("f() -> i64«→ ! E»", "fail E.Bad"),
-        error + inMain("«→fail »E.Bad when args().is_empty()\n    println(1)"),
+        error + inMain("«→fail »E.Bad when args().is_empty\n    println(1)"),
         inMain('println(«try →»fs.read("a") catch "")'),
         inMain("var n = 1\n    n «==→=» 2\n    println(n)"),
         func("f()", "f«→()»", "println(1)"),
@@ -326,7 +326,7 @@ grain Tour(id: i64) implements Workflow[[(i64, i64)], void] do
             book(plain(from + miles))?
         end
         @was(step: "count") let (low, high) = step.run("bounds", || (1, 2))?
-        if let Some(leg) = legs.first() do
+        if let Some(leg) = legs.first do
             step.run("show", || println(leg, low, high))?
         end
         for quick in legs do println(quick) end

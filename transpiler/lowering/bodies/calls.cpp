@@ -528,7 +528,7 @@ cpp::Expr Calls::static_builtin(Call const& made, std::string const& name,
                                 std::vector<cpp::Expr> arguments) const
 {
     std::string const type = module_.spell(made.static_owner ? made.static_owner : made.type);
-    if (name == "new" || name == "init") {
+    if (name == "new") {
         return cpp::construct(type, {});
     }
     return cpp::call(fmt::format("{}::{}", type, name), std::move(arguments));
@@ -552,7 +552,7 @@ static std::vector<Operand> builtin_operands(Call const& call)
     std::vector<Operand> wanted;
     for (std::size_t i = 0; i < call.arguments.size(); ++i) {
         bool const receiver = i == 0 && function.owner && !function.is_static;
-        bool const is_start = i == 1 && ownership::library_method(call, {"fold", "reduce"});
+        bool const is_start = i == 1 && ownership::library_method(call, {"fold"});
         Use const use{deduced || receiver, is_start || (!receiver && function.mutates_self)};
         bool const changed = (receiver && function.mutates_self) || borrows(function, i);
         wanted.push_back({call.arguments[i], use, receiver || (changed && function.foreign),

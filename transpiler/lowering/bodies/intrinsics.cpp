@@ -32,8 +32,6 @@ std::string_view runtime_function_of(Intrinsic which)
         return "janus::eprint";
     case Intrinsic::eprintln:
         return "janus::eprintln";
-    case Intrinsic::print_int:
-        return "janus::print_int";
     case Intrinsic::min:
         return "janus::min";
     case Intrinsic::max:

@@ -34,7 +34,7 @@ static bool is_called_by_runtime(std::string_view name)
         "json_stringify", "list_of", "make_case", "make_case_at", "make_element", "make_envelope",
         "make_grain_guard", "make_guard_of", "make_supervisor_body", "masked_key_text",
         "merge_sort", "name_in_protocol", "new_actor_body", "number_of_case", "open_envelope",
-        "outcome_of", "outcome_of_task", "payload_of", "print_int", "println", "random_int",
+        "outcome_of", "outcome_of_task", "payload_of", "println", "random_int",
         "ready_outcome", "run_function", "run_hook", "run_on", "run_task", "serialize",
         "short_name", "shorten_key_text", "show_case", "show_fields", "show_parts", "show_tuple",
         "some", "spawn_blocking", "start_function", "start_task", "static_kind", "swap",

@@ -17,10 +17,9 @@ constexpr std::size_t max_searches_per_file = 5 * Diagnostics::max_errors_per_fi
 
 /// Intrinsics that have no symbol, and keywords, because a misspelt keyword is parsed as a call.
 constexpr auto callable_words = std::to_array<std::string_view>(
-    {"print",    "println", "eprint", "eprintln", "print_int", "assert",  "min",      "max",
-     "abs",      "Some",    "Ok",     "Err",      "channel",   "whereis", "send",     "send_after",
-     "try_send", "spawn",   "return", "while",    "match",     "break",   "continue", "unless",
-     "defer",    "await",   "func",   "struct",   "enum"});
+    {"print",    "println", "eprint",  "eprintln", "assert", "min",    "max",   "abs",   "Some",
+     "Ok",       "Err",     "channel", "whereis",  "spawn",  "return", "while", "match", "break",
+     "continue", "unless",  "defer",   "await",    "func",   "struct", "enum"});
 
 /// The traits with which Rust overloads operators.
 constexpr auto operator_traits =
@@ -73,6 +72,12 @@ bool deserves_suggestion(Environment& environment, Diagnostic const& problem)
         first.erase(std::prev(first.end()));
     }
     return first.contains(problem.span.begin);
+}
+
+std::string_view advice_for_type(std::string_view name)
+{
+    bool const is_list = name == "List" || name == "Vec" || name == "Array" || name == "OwnedSlice";
+    return is_list ? "write the type of a list as `[T]`, and an empty list as `[]`" : "";
 }
 
 bool begins_like_type(std::string_view name)
@@ -168,7 +173,7 @@ void report_no_trait(Environment& environment, ModuleScope const& scope, ast::Ty
 Names case_names(TypeRef type)
 {
     if (type->kind == TypeKind::option) {
-        return {"Some", "None"};
+        return {"Some", "null"};
     }
     if (type->kind == TypeKind::result) {
         return {"Ok", "Err"};

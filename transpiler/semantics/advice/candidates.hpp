@@ -39,6 +39,10 @@ template <class Test> Names names_where(ModuleScope const& scope, Test const& te
 /// are the only ones shown.
 bool deserves_suggestion(Environment& environment, Diagnostic const& problem);
 
+/// Returns the help text for a type of another language that Janus writes without a name, such as
+/// `Vec`, or an empty string.
+std::string_view advice_for_type(std::string_view name);
+
 /// Returns whether the name begins with a capital letter, as the names of types and cases do.
 bool begins_like_type(std::string_view name);
 

@@ -49,20 +49,15 @@ void offer_interpolation(Diagnostic& problem, Span value)
                 "convert the value to a string");
 }
 
-void offer_conversion(Diagnostic& problem, Environment& environment, ast::Call const& call,
-                      TypeRef type)
+void offer_conversion(Diagnostic& problem, ast::Call const& call, TypeRef type)
 {
-    Span const value = call.arguments[0].value->span;
-    if (type == environment.string()) {
-        offer_interpolation(problem, value);
-    } else if (is_numeric(type)) {
-        offer_cast(problem, value, type);
-        // The parentheses stay, because the call may be the operand of something else.
-        problem.edits.front().text = "(";
-        problem.edits.back().text += ")";
-    } else {
+    if (!is_numeric(type)) {
         return;
     }
+    offer_cast(problem, call.arguments[0].value->span, type);
+    // The parentheses stay, because the call may be the operand of something else.
+    problem.edits.front().text = "(";
+    problem.edits.back().text += ")";
     problem.edits.front().span.begin = call.span.begin;
     problem.edits.back().span.end = call.span.end;
 }
@@ -190,7 +185,7 @@ std::string collection_help(TypeRef type, std::string_view name, bool is_empty)
                         : fmt::format("create one from a list with `{}.from(…)`", name);
     }
     if (is_library_type(type, {"List"})) {
-        return is_empty ? fmt::format("create an empty list with `[]` or `{}.new()`", name)
+        return is_empty ? "create an empty list with `[]`"
                         : "write a list as `[a, b]`, or as `[value; count]`";
     }
     if (is_library_type(type, {"HashMap"})) {

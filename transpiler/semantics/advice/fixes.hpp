@@ -23,9 +23,8 @@ void offer_cast(Diagnostic& problem, Expr const& number, TypeRef type);
 /// seldom the string that the author wants.
 void offer_interpolation(Diagnostic& problem, Span value);
 
-/// Converts the number in a call such as `f64(n)` or `str(n)`, which names a type.
-void offer_conversion(Diagnostic& problem, Environment& environment, ast::Call const& call,
-                      TypeRef type);
+/// Converts the number in a call such as `f64(n)`, which names a type.
+void offer_conversion(Diagnostic& problem, ast::Call const& call, TypeRef type);
 
 /// Adds an error type to the result of a function, which may be null. An open `error` is `!T`.
 void offer_error_result(Diagnostic& problem, Environment const& environment,

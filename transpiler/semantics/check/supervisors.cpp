@@ -234,9 +234,9 @@ private:
         if (name == "strategy") {
             supervisor_.strategy = static_cast<Strategy>(
                 choose(option, {"one_for_one", "one_for_all", "rest_for_one"}));
-        } else if (name == "max_restarts" || name == "intensity") {
+        } else if (name == "max_restarts") {
             supervisor_.max_restarts = number(option.value);
-        } else if (name == "max_seconds" || name == "period") {
+        } else if (name == "max_seconds") {
             supervisor_.max_seconds = time(option.value);
         } else if (name == "backoff") {
             backoff(option);
@@ -244,8 +244,8 @@ private:
             supervisor_.auto_shutdown = static_cast<AutoShutdown>(
                 choose(option, {"never", "any_significant", "all_significant"}));
         } else {
-            unknown_option(option, {"strategy", "max_restarts", "max_seconds", "intensity",
-                                    "period", "backoff", "auto_shutdown"});
+            unknown_option(option,
+                           {"strategy", "max_restarts", "max_seconds", "backoff", "auto_shutdown"});
         }
     }
 

@@ -141,31 +141,25 @@ TypeRef TypeReader::read_tagged(ast::Type const* type, MemoryTag& tag)
 
 // -- named types
 
-constexpr std::array<std::pair<std::string_view, TypeKind>, 23> scalar_names{{
-    {"i8", TypeKind::i8},          {"i16", TypeKind::i16},     {"i32", TypeKind::i32},
-    {"i64", TypeKind::i64},        {"i128", TypeKind::i128},   {"u8", TypeKind::u8},
-    {"u16", TypeKind::u16},        {"u32", TypeKind::u32},     {"u64", TypeKind::u64},
-    {"u128", TypeKind::u128},      {"isize", TypeKind::isize}, {"usize", TypeKind::usize},
-    {"int", TypeKind::i64},        {"uint", TypeKind::u64},    {"f32", TypeKind::f32},
-    {"f64", TypeKind::f64},        {"float", TypeKind::f64},   {"bool", TypeKind::boolean},
-    {"char", TypeKind::character}, {"void", TypeKind::void_},  {"never", TypeKind::never},
-    {"unit", TypeKind::void_},     {"Unit", TypeKind::void_},
-}};
-
-constexpr std::array<std::pair<std::string_view, std::string_view>, 13> aliases{{
-    {"string", "String"},
-    {"str", "String"},
-    {"Vec", "List"},
-    {"Array", "List"},
-    {"Map", "HashMap"},
-    {"HashSet", "Set"},
-    {"BTreeMap", "SortedMap"},
-    {"BinaryHeap", "PriorityQueue"},
-    {"Queue", "Deque"},
-    {"Stack", "Deque"},
-    {"List", "List"},
-    {"OwnedSlice", "List"},
-    {"Buffer", "Bytes"},
+constexpr std::array<std::pair<std::string_view, TypeKind>, 18> scalar_names{{
+    {"i8", TypeKind::i8},
+    {"i16", TypeKind::i16},
+    {"i32", TypeKind::i32},
+    {"i64", TypeKind::i64},
+    {"i128", TypeKind::i128},
+    {"u8", TypeKind::u8},
+    {"u16", TypeKind::u16},
+    {"u32", TypeKind::u32},
+    {"u64", TypeKind::u64},
+    {"u128", TypeKind::u128},
+    {"isize", TypeKind::isize},
+    {"usize", TypeKind::usize},
+    {"f32", TypeKind::f32},
+    {"f64", TypeKind::f64},
+    {"bool", TypeKind::boolean},
+    {"char", TypeKind::character},
+    {"void", TypeKind::void_},
+    {"never", TypeKind::never},
 }};
 
 TypeRef TypeReader::read_named(ast::NamedType const& type)
@@ -236,11 +230,6 @@ TypeRef TypeReader::builtin(std::string_view name, std::vector<TypeRef> const& a
         if (scalar == name) {
             return arguments.empty() ? environment_.scalar(kind)
                                      : wrong_count(name, 0, arguments.size(), span);
-        }
-    }
-    for (auto const& [alias, target] : aliases) {
-        if (alias == name) {
-            return apply(environment_.prelude.find_own(target), arguments, span);
         }
     }
     if (name == "Error" || name == "error") {
@@ -418,9 +407,6 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
     for (auto const& [scalar, kind] : scalar_names) {
         candidates.push_back(scalar);
     }
-    for (auto const& [alias, target] : aliases) {
-        candidates.push_back(alias);
-    }
     candidates.push_back("Error");
     if (context_.self) {
         candidates.push_back("Self");
@@ -429,7 +415,8 @@ TypeRef TypeReader::unknown(std::string_view name, Span span, std::string help)
         candidates.push_back(parameter.name);
     }
     if (!suggest_nearest(problem, name, candidates)) {
-        problem.note("no type with this name is in scope").suggest(std::move(help));
+        problem.note("no type with this name is in scope")
+            .suggest(help.empty() ? std::string(advice_for_type(name)) : std::move(help));
     }
     environment_.report(std::move(problem));
     return environment_.error_type();

@@ -22,29 +22,22 @@ constexpr std::array libraries{
     Library{"std/core/array", "array"},
     Library{"std/core/conv", "conv"},
     Library{"std/core/fs", "fs"},
-    Library{"std/core/fs_ops", "fs"},
-    Library{"std/core/io", "io"},
     Library{"std/core/math", "math"},
-    Library{"std/core/mem", "mem"},
     Library{"std/core/string", "string"},
-    Library{"std/core/string_ops", "string"},
     Library{"std/core/time", "time"},
     Library{"std/crypto", "crypto"},
     Library{"std/fs", "fs"},
     Library{"std/hex", "hex"},
     Library{"std/http", "http"},
-    Library{"std/io", "io"},
     Library{"std/iter", "iter"},
     Library{"std/json", "json"},
     Library{"std/jwt", "jwt"},
     Library{"std/log", "log"},
     Library{"std/math", "math"},
-    Library{"std/mem", "mem"},
     Library{"std/metrics", "metrics"},
     Library{"std/net", "net"},
     Library{"std/net/http", "http"},
     Library{"std/os", "os"},
-    Library{"std/process", "process"},
     Library{"std/random", "random"},
     Library{"std/regex", "regex"},
     Library{"std/sim", "sim"},
@@ -115,11 +108,6 @@ ModuleScope& library_scope(Environment& environment, std::string_view library)
         }
     }
     return scope;
-}
-
-bool has_methods(std::string_view library)
-{
-    return library == "string" || library == "array" || library == "iter" || library == "json";
 }
 
 } // namespace janus::semantics

@@ -12,7 +12,7 @@ namespace janus::semantics {
 struct Environment;
 struct ModuleScope;
 
-/// Returns the name of the library module for an import path, for example "io" for "std/core/io".
+/// Returns the name of the library module for an import path, for example "fs" for "std/core/fs".
 /// Returns an empty string if there is no such module.
 std::string_view library_of(std::string_view path);
 
@@ -21,9 +21,6 @@ std::vector<std::string_view> const& library_paths();
 
 /// Returns the scope of a library module, creating it on first use. The prelude must be declared.
 ModuleScope& library_scope(Environment& environment, std::string_view library);
-
-/// Returns whether a call `library.f(x, …)` may also mean the method call `x.f(…)`.
-bool has_methods(std::string_view library);
 
 /// `using` calls the first of these methods that its value has.
 inline constexpr auto closing_methods =

@@ -302,7 +302,6 @@ private:
         case Intrinsic::println:
         case Intrinsic::eprint:
         case Intrinsic::eprintln:
-        case Intrinsic::print_int:
         case Intrinsic::log:
         case Intrinsic::open_error:
         case Intrinsic::to_text:

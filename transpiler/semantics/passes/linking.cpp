@@ -204,7 +204,8 @@ private:
             }
             ModuleScope* const target = imported_scope(environment_, import);
             if (!target) {
-                scope.lacks_import = scope.lacks_import || !is_foreign(syntax) || is_graft(syntax);
+                scope.lacks_import =
+                    scope.lacks_import || !is_foreign(syntax) || syntax.language == "zig";
                 continue;
             }
             if (target->module) {

@@ -7,7 +7,7 @@
 // - `@waits`: the function suspends.
 // - `@waitable`: the method also accepts a function that suspends.
 // - `@changes`: the method modifies its receiver, which must therefore be a `var`.
-// - `@property`: the method may be called without parentheses.
+// - `@property`: the method is used without parentheses.
 // - `@yields`: the method extends the core of the language, so a program's own
 //   function of the same name takes precedence.
 // - `@role("…")`: the compiler has a special rule for the function; see `LibraryRole`.
@@ -337,29 +337,11 @@ void find_builtins(Environment& environment)
 void declare_prelude(Environment& environment, Declarations& declarations)
 {
     // The order of the parts decides the order of overloads.
-    for (std::string_view const part : {"types",
-                                        "values",
-                                        "collections",
-                                        "functions",
-                                        "characters",
-                                        "actors",
-                                        "numbers",
-                                        "durations",
-                                        "arithmetic",
-                                        "c_style",
-                                        "c_style_handles",
-                                        "files",
-                                        "metrics",
-                                        "net",
-                                        "http_types",
-                                        "http",
-                                        "encodings",
-                                        "regex",
-                                        "sign_in",
-                                        "sql",
-                                        "foreign",
-                                        "workflows",
-                                        "api"}) {
+    for (std::string_view const part :
+         {"types",      "values",    "collections", "functions", "characters", "actors",
+          "numbers",    "durations", "arithmetic",  "files",     "metrics",    "net",
+          "http_types", "http",      "encodings",   "regex",     "sign_in",    "sql",
+          "foreign",    "workflows", "api"}) {
         declare_module(environment, declarations, environment.prelude,
                        parse_part(environment, part), /*entry=*/false, /*tests=*/false);
     }
@@ -371,6 +353,7 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     // These bounds have no methods and are useless to programs, so their names are hidden.
     environment.prelude.names.erase("Iterable");
     environment.prelude.names.erase("Comparison");
+    environment.prelude.names.erase("List"); // Programs write `[T]`.
 }
 
 } // namespace janus::semantics

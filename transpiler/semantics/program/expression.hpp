@@ -53,7 +53,6 @@ enum class Intrinsic : std::uint8_t {
     assert_,    // condition, [message]; `text` is "secret" if the operands must not be shown
     mask,       // a secret value; returns the text that is shown instead
     open_error, // the arguments of `Error.name(…)`; `text` is the name
-    print_int,  // an integer or bool
     abs,
     min,
     max,

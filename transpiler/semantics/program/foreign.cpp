@@ -123,12 +123,4 @@ bool is_zig_function(Function const& function)
     return function.foreign && function.module->graft;
 }
 
-bool is_graft(ast::Import const& import)
-{
-    constexpr std::string_view known[]{"std/core/string_ops.zig", "std/core/fs_ops.zig",
-                                       "std/core/time.zig"};
-    return import.language == "zig" &&
-           (import.kind == ast::Import::Kind::graft || std::ranges::count(known, import.text) == 0);
-}
-
 } // namespace janus::semantics

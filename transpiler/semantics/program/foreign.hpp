@@ -64,8 +64,4 @@ Function const* find_length_function(Function const& function, std::string_view 
 bool is_undeclared_c_function(Function const& function);
 /// Returns whether the function belongs to a graft.
 bool is_zig_function(Function const& function);
-/// Returns whether an import is a graft. Three Zig files are not, because the standard library
-/// provides their functions.
-bool is_graft(ast::Import const& import);
-
 } // namespace janus::semantics

@@ -116,11 +116,15 @@ bool is_handle(TypeRef type)
            is_library_type(type, {"HttpEventSource", "JwtIssuer", "JwtKey", "Regex"}) ||
            is_library_type(type,
                            {"SqlDatabase", "SqlRows", "SqlStatement", "SqlText", "SqlValue"}) ||
-           is_library_type(type, {"ActorRef",    "Allocator",     "Arena",       "CancelToken",
-                                  "Channel",     "ClusterGroup",  "Context",     "File",
-                                  "GrainRef",    "HttpBody",      "HttpCall",    "HttpServer",
-                                  "Iter",        "MetricCounter", "MetricGauge", "MetricHistogram",
-                                  "NetListener", "NetSocket",     "Nursery",     "Reply",
+           is_library_type(type, {"ActorRef",    "CancelToken",
+                                  "Channel",     "ClusterGroup",
+                                  "Context",     "File",
+                                  "GrainRef",    "HttpBody",
+                                  "HttpCall",    "HttpServer",
+                                  "Iter",        "MetricCounter",
+                                  "MetricGauge", "MetricHistogram",
+                                  "NetListener", "NetSocket",
+                                  "Nursery",     "Reply",
                                   "Task",        "Timer"});
 }
 

@@ -104,9 +104,9 @@ static bool is_sequence_in_given_order(TypeRef type)
 static bool only_moves_values(Call const& call)
 {
     static constexpr std::string_view methods[] = {
-        "push",  "append", "pop",  "insert",  "clear",   "extend", "reverse",  "swap",
-        "first", "last",   "get",  "copy",    "map",     "filter", "truncate", "unwrap",
-        "any",   "all",    "find", "is_some", "is_none", "is_ok",  "is_err",   "unwrap_or"};
+        "push", "pop",  "insert",  "clear",   "extend", "reverse",  "swap",     "first",
+        "last", "get",  "copy",    "map",     "filter", "truncate", "unwrap",   "any",
+        "all",  "find", "is_some", "is_none", "is_ok",  "is_err",   "unwrap_or"};
     Function const& callee = *call.function;
     if (callee.kind != FunctionKind::builtin || call.arguments.empty() || !call.arguments[0]) {
         return false;

@@ -22,7 +22,7 @@ std::optional<std::string> apply_warning_flag(std::string_view flag, diagnostics
     auto const code = diagnostics::find_code(name);
     if (!code) {
         return fmt::format("'-W{}' does not name a diagnostic; write, for example, -Werror, "
-                           "-WW0100 or -Wno-W0006",
+                           "-WW0002 or -Wno-W0006",
                            flag);
     }
     if (diagnostics::info(*code).severity == diagnostics::Severity::error) {

@@ -46,7 +46,6 @@
 #endif
 #if __has_include(<janus/files.hpp>)
 #include <janus/date.hpp>
-#include <janus/detail/files/c_style.hpp>
 #include <janus/files.hpp>
 #include <janus/url.hpp>
 #endif

@@ -2,7 +2,6 @@
 // numbers. Inside a system they come from the seams of the node, which may be simulated.
 
 #include <cstdlib>
-#include <ctime>
 
 #include <janus/detail/scheduler/current.hpp>
 #include <janus/process.hpp>
@@ -104,73 +103,6 @@ std::int64_t time_monotonic_millis()
 std::int64_t time_monotonic_nanos()
 {
     return read_clock(/*wall=*/false);
-}
-
-// -- conversions and the calendar
-
-std::int64_t time_seconds_to_millis(std::int64_t seconds)
-{
-    return multiply(seconds, 1'000);
-}
-
-std::int64_t time_millis_to_seconds(std::int64_t millis)
-{
-    return millis / 1'000;
-}
-
-std::int64_t time_minutes_to_seconds(std::int64_t minutes)
-{
-    return multiply(minutes, 60);
-}
-
-std::int64_t time_hours_to_seconds(std::int64_t hours)
-{
-    return multiply(hours, 3'600);
-}
-
-std::int64_t time_days_to_seconds(std::int64_t days)
-{
-    return multiply(days, 86'400);
-}
-
-std::int64_t time_elapsed_millis(std::int64_t start, std::int64_t end)
-{
-    return subtract(end, start);
-}
-
-std::int64_t time_elapsed_seconds(std::int64_t start, std::int64_t end)
-{
-    return subtract(end, start);
-}
-
-std::int32_t time_year_from_timestamp(std::int64_t seconds)
-{
-    std::time_t const time = seconds;
-    std::tm parts{};
-    if (::gmtime_r(&time, &parts) == nullptr) {
-        detail::panic_overflow("year of a timestamp", std::source_location::current());
-    }
-    return parts.tm_year + 1900;
-}
-
-std::int32_t time_is_leap_year(std::int32_t year)
-{
-    return (year % 4 == 0 && year % 100 != 0) || year % 400 == 0 ? 1 : 0;
-}
-
-std::int32_t time_days_in_month(std::int32_t year, std::int32_t month)
-{
-    switch (month) {
-    case 2:
-        return 28 + time_is_leap_year(year);
-    case 4:
-    case 6:
-    case 9:
-    case 11:
-        return 30;
-    default:
-        return month >= 1 && month <= 12 ? 31 : 0;
-    }
 }
 
 // -- random numbers

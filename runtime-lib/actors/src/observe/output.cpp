@@ -221,17 +221,3 @@ void print_error(std::string_view text)
 }
 
 } // namespace janus::detail
-
-namespace janus {
-
-void print_float(double value)
-{
-    detail::print_standard(fmt::format("{:f}\n", value));
-}
-
-void print_bool(bool value)
-{
-    detail::print_standard(value ? "true" : "false");
-}
-
-} // namespace janus

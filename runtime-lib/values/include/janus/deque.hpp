@@ -42,9 +42,6 @@ public:
         return made;
     }
 
-    /// Returns an empty deque. The allocator is ignored.
-    template <class Allocator> static Deque with_allocator(Allocator const&) { return {}; }
-
     /// Returns the number of elements.
     std::int64_t len() const { return static_cast<std::int64_t>(content().size()); }
     /// Returns whether there are no elements.
@@ -76,10 +73,6 @@ public:
         own.journal.shift(-1);
         own.journal.note(0);
     }
-    /// Adds an element at the back, like `push_back`.
-    void push(T element) { push_back(std::move(element)); }
-    /// Adds an element at the back, like `push_back`.
-    void enqueue(T element) { push_back(std::move(element)); }
     /// Removes and returns the last element.
     Option<T> pop_back()
     {
@@ -103,16 +96,10 @@ public:
         elements.pop_front();
         return taken;
     }
-    /// Removes and returns the last element, as a stack does.
-    Option<T> pop() { return pop_back(); }
-    /// Removes and returns the first element, as a queue does.
-    Option<T> dequeue() { return pop_front(); }
     /// Returns the first element.
     Option<T> front() const { return get(0); }
     /// Returns the last element.
     Option<T> back() const { return get(len() - 1); }
-    /// Returns the element that `pop` would remove.
-    Option<T> peek() const { return back(); }
     /// Removes all elements.
     void clear() { elements_ = {}; }
     /// Removes the elements for which `keep` is false, under the same rules as `List::retain`.

@@ -28,9 +28,6 @@ public:
         }
     }
 
-    /// Returns an empty map. The allocator is ignored.
-    template <class Allocator> static HashMap with_allocator(Allocator const&) { return {}; }
-
     /// Returns the entries with `first <= key < end`, sorted by key. It scans the whole map.
     List<Entry> range(K const& first, K const& end) const
     {

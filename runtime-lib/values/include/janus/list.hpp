@@ -1,7 +1,6 @@
 #pragma once
 // Janus's `[T]`.
 
-#include <cmath>
 #include <compare>
 #include <cstdint>
 #include <initializer_list>
@@ -30,21 +29,6 @@ namespace janus {
 namespace detail {
 
 struct ListStorage;
-
-/// Returns the number of bits without the leading zeros.
-template <Number T> int significant_bits(T value)
-{
-    if constexpr (std::floating_point<T>) {
-        return value == 0 ? 0 : std::ilogb(value) + 1;
-    } else {
-        int bits = 0;
-        for (auto left = static_cast<unsigned_of<T>>(value); left != 0;
-             left = static_cast<unsigned_of<T>>(left >> 1)) {
-            ++bits;
-        }
-        return bits;
-    }
-}
 
 /// Panics with P001 if the length of a collection has changed while `method` was running.
 inline void require_length(std::int64_t now, std::int64_t before, char const* method,
@@ -86,13 +70,8 @@ public:
     /// Does the same as `filled`.
     static List repeated(T const& value, Index count) { return filled(value, count); }
 
-    /// Returns an empty list. The allocator is ignored.
-    template <class Allocator> static List with_allocator(Allocator const&) { return {}; }
-
     /// Returns the number of elements.
     std::int64_t len() const { return detail::signed_of(elements_.size()); }
-    /// Does the same as `len`.
-    std::int64_t length() const { return len(); }
     /// Returns whether there are no elements.
     bool is_empty() const { return elements_.size() == 0; }
     T const* begin() const { return elements_.data(); }
@@ -128,10 +107,6 @@ public:
     }
     /// Adds an element at the end, in amortized constant time.
     void push(T element) { elements_.append(std::move(element)); }
-    /// Does the same as `push`.
-    void append(T element) { push(std::move(element)); }
-    /// Does the same as `push`.
-    void add(T element) { push(std::move(element)); }
     /// Removes and returns the last element, or returns null if the list is empty.
     Option<T> pop()
     {
@@ -321,13 +296,6 @@ public:
     void sort()
     {
         sort_with([](T const& a, T const& b) { return detail::comes_before(a, b); });
-    }
-    /// Sorts numbers stably by the position of their most significant bit, highest first.
-    void sort_desc_by_msb()
-    {
-        sort_with([](T const& a, T const& b) {
-            return detail::significant_bits(b) < detail::significant_bits(a);
-        });
     }
     /// Reverses the order of the elements.
     void reverse()

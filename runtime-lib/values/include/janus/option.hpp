@@ -23,7 +23,7 @@
 
 namespace janus {
 
-/// The type of `none`, which is Janus's `null` and `None`.
+/// The type of `none`, which is Janus's `null`.
 struct None {
     friend constexpr bool operator==(None, None) { return true; }
 };

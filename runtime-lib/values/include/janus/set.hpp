@@ -34,9 +34,6 @@ public:
         return detail::as_sequence(items).to_set();
     }
 
-    /// Returns an empty set. The allocator is ignored.
-    template <class Allocator> static Set with_allocator(Allocator const&) { return {}; }
-
     /// Returns the number of elements.
     std::int64_t len() const
     {
@@ -52,15 +49,11 @@ public:
     {
         return table_.get() && table_.get()->find(element) != nullptr;
     }
-    /// Does the same as `contains`.
-    bool has(T const& element) const { return contains(element); }
     /// Adds an element, and returns whether it was absent before.
     bool insert(T element)
     {
         return table_.own().insert(element, [&] { return std::move(element); }).is_new;
     }
-    /// Does the same as `insert`.
-    bool add(T element) { return insert(std::move(element)); }
     /// Removes an element, and returns whether it was present.
     bool remove(T const& element)
     {

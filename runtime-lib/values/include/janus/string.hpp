@@ -80,8 +80,6 @@ public:
 
     /// Returns the number of bytes.
     std::int64_t len() const noexcept { return static_cast<std::int64_t>(view().size()); }
-    /// Does the same as `len`.
-    std::int64_t length() const noexcept { return len(); }
     /// Returns whether there are no bytes.
     bool is_empty() const noexcept { return view().empty(); }
     /// Returns the byte at a position.
@@ -166,8 +164,6 @@ public:
     List<char32_t> chars() const;
     /// Returns a copy of the bytes.
     Bytes bytes() const;
-    /// Does the same as `bytes`.
-    Bytes to_bytes() const;
     /// Returns the number of code points, in linear time.
     std::int64_t char_count() const noexcept;
     /// Returns whether the bytes are valid UTF-8.

@@ -528,11 +528,6 @@ Bytes String::bytes() const
     return Bytes(view());
 }
 
-Bytes String::to_bytes() const
-{
-    return bytes();
-}
-
 bool String::equals_ignore_case(std::string_view other) const
 {
     std::string_view text = view();

@@ -83,7 +83,7 @@ std::string list_call(Writer& writer, Path const& list, TypePointer const& type,
     }
     if (same(type, list.type())) {
         return writer.dice.chance(50)
-                   ? fill("(@ + @)", {receiver(), expression(writer, type, depth)})
+                   ? fill("(@ ++ @)", {receiver(), expression(writer, type, depth)})
                    : fill("@.@", {receiver(), writer.dice.one_of({"reversed()", "take(2)",
                                                                   "reversed()", "skip(1)"})});
     }
@@ -110,7 +110,7 @@ std::string method_call(Writer& writer, Path const& path, TypePointer const& typ
         return fill("@.concat(@)", {receiver(), operand()});
     }
     if (owner.shape == Shape::option && type->shape == Shape::boolean) {
-        return fill("@.@()", {receiver(), writer.dice.one_of({"is_some", "is_none"})});
+        return fill("@.@", {receiver(), writer.dice.one_of({"is_some", "is_none"})});
     }
     if (owner.shape == Shape::option && same(type, owner.parts[0])) {
         return fill(writer.dice.one_of({"(@ ?? @)", "@.unwrap_or(@)"}), {receiver(), operand()});

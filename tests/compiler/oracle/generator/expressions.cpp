@@ -97,7 +97,7 @@ std::vector<std::function<std::string()>> patterns_for(Writer& writer, TypePoint
     };
     switch (type->shape) {
     case Shape::option:
-        return {binding("Some(@)"), fixed("None")};
+        return {binding("Some(@)"), fixed("null")};
     case Shape::result:
         return {binding("Ok(@)"), fixed("Err(_)")};
     case Shape::list:

@@ -54,7 +54,7 @@ void declare_token_and_hooks(Writer& writer, GrainPlan& plan)
 {
     std::string const source =
         writer.dice.one_of({"key", "key", "key", "random_token()", "clock_token()",
-                            "random_int(1, 4000000000000000000)"});
+                            "random.int(1, 4000000000000000000)"});
     Texts activation;
     if (writer.dice.chance(15)) {
         plan.members.push_back("var token: i64 = 0");

@@ -18,7 +18,7 @@ std::string list_mutation(Writer& writer, Path const& list, int depth)
     case 2:
     case 6:
         // The list grows by enough to move to new storage.
-        return fill("@.extend(@ + @ + @)",
+        return fill("@.extend(@ ++ @ ++ @)",
                     {receiver(), spell(writer, list, 0), construction(writer, list.type(), 0),
                      spell(writer, list, 0)});
     case 3:

@@ -65,7 +65,7 @@ std::string string_operation(Writer& writer, int depth)
     switch (writer.dice.roll(6)) {
     case 0:
     case 1:
-        return fill(writer.dice.one_of({"(@ ++ @)", "(@ + @)"}), {text(), text()});
+        return fill("(@ ++ @)", {text(), text()});
     case 2:
         return expression(writer, random_integer_type(writer.dice), 0) + ".to_string()";
     case 3:

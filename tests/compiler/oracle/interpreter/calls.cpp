@@ -198,6 +198,9 @@ Value evaluate_call(Machine& machine, ast::Call const& node, Scope scope)
                              bind_type_arguments(machine, function->generics, *node.callee, scope));
     }
     if (auto const* const member = ast::get_if<ast::Member>(node.callee)) {
+        if (member->name.text == "int") {
+            return call_library_function(machine, "random.int", {});
+        }
         if (std::optional<Value> const owner = type_named(machine, *member->base, scope)) {
             return call_static_method(machine, *owner, member->name.text);
         }

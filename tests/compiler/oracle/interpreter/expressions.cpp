@@ -64,11 +64,11 @@ Value evaluate_member(Machine& machine, ast::Member const& node, Scope scope)
     if (ast::Decl const* const type = declaration_named(machine, *node.base)) {
         return make_variant(*type, node.name.text);
     }
-    if (node.name.text != "len") {
+    if (!is_property(node.name.text)) {
         return resolve(locate(machine, node, scope));
     }
     Value base = evaluate(machine, *node.base, scope);
-    return call_library_method(machine, "len", base, {});
+    return call_library_method(machine, node.name.text, base, {});
 }
 
 Value evaluate_binary(Machine& machine, ast::Binary const& node, Scope scope)

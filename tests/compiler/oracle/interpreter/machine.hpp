@@ -143,8 +143,14 @@ bool equal_by_impls(Machine& machine, Value const& left, Value const& right);
 /// Replaces each part that has an `impl Display` with its text.
 Value formatted_by_impls(Machine& machine, Value value);
 
+/// Returns whether the name is a property of the library that the generators use.
+inline bool is_property(std::string_view name)
+{
+    return name == "len" || name == "is_some" || name == "is_none";
+}
+
 // probes.cpp
-/// Calls an `extern` function of split/probes, or `random_int`. Returns nothing for other names.
+/// Calls an `extern` function of split/probes, or `random.int`. Returns nothing for other names.
 std::optional<Value> call_probe(Machine& machine, std::string_view name,
                                 std::vector<Value> const& arguments);
 

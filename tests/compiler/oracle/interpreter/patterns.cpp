@@ -32,7 +32,7 @@ bool all_match(Machine& machine, ast::List<ast::Pattern*> patterns, std::vector<
 bool path_matches(Machine& machine, ast::PathPattern const& pattern, Value const& value,
                   Scope& scope)
 {
-    if (ast::Name const name = ast::single_name(&pattern); name && name.text != "None") {
+    if (ast::Name const name = ast::single_name(&pattern)) {
         scope = machine.bind(scope, name.text, machine.new_variable(value));
         return true;
     }
@@ -83,7 +83,7 @@ std::string_view case_name(Value const& value)
     case Kind::some:
         return "Some";
     case Kind::null:
-        return "None";
+        return "null";
     case Kind::ok:
         return "Ok";
     case Kind::err:

@@ -71,7 +71,7 @@ Place locate(Machine& machine, ast::Expr const& node, Scope scope)
         return place;
     }
     auto const* const member = ast::get_if<ast::Member>(&node);
-    if (member && member->name.text != "len" && !declaration_named(machine, *member->base)) {
+    if (member && !is_property(member->name.text) && !declaration_named(machine, *member->base)) {
         Place place = locate(machine, *member->base, scope);
         place.steps.push_back(make_string(std::string(member->name.text)));
         return place;

@@ -62,7 +62,7 @@ std::optional<Value> call_probe(Machine& machine, std::string_view name,
         }
         return make_string(text);
     }
-    if (name == "random_int" || name == "foreign_token") {
+    if (name == "random.int" || name == "foreign_token") {
         return make_integer(++machine.world.last_token);
     }
     if (name == "is_restarted") {

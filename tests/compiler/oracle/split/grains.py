@@ -4,7 +4,7 @@ from callbacks import (CALLS, EFFECTS, WITHOUT_VARIABLES, Body, Callbacks, impl,
                        type_parameter)
 from writer import Layer, block
 
-RANDOM = "random_int(1, 4000000000000000000)"
+RANDOM = "random.int(1, 4000000000000000000)"
 VARYING = [RANDOM, RANDOM, "foreign_token()", "next_serial()", "boot_token", "clock_token()"]
 SOURCES = [
     "var serial: i64 := 100",

@@ -51,9 +51,9 @@ TEST_CASE("the arguments of run after -- go to the program unchanged")
 TEST_CASE("warnings are switched with -W")
 {
     CommandLine const line =
-        parsed({"check", "-Wno-W0006", "-WW0100", "-Werror", "--strict-receive", "a.jan"});
+        parsed({"check", "-Wno-W0006", "-WW0002", "-Werror", "--strict-receive", "a.jan"});
     CHECK(line.options.policy.disabled.contains(diagnostics::Code::W0006));
-    CHECK(line.options.policy.enabled.contains(diagnostics::Code::W0100));
+    CHECK(line.options.policy.enabled.contains(diagnostics::Code::W0002));
     CHECK(line.options.policy.as_errors.contains(diagnostics::Code::W0006));
     CHECK(line.options.policy.warnings_are_errors);
     diagnostics::Policy policy;

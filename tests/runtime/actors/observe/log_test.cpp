@@ -72,15 +72,8 @@ TEST_CASE("the environment gives options, the command line outranks it", "[optio
     CHECK(plain.arguments == janus::List<janus::String>{"x"});
 }
 
-TEST_CASE("the calendar functions", "[time]")
+TEST_CASE("the clock functions", "[time]")
 {
-    CHECK(janus::time_year_from_timestamp(0) == 1970);
-    CHECK(janus::time_year_from_timestamp(1'700'000'000) == 2023);
-    CHECK(janus::time_is_leap_year(2000) == 1);
-    CHECK(janus::time_is_leap_year(1900) == 0);
-    CHECK(janus::time_days_in_month(2024, 2) == 29);
-    CHECK(janus::time_days_in_month(2023, 13) == 0);
-    CHECK(panic_code([] { janus::time_days_to_seconds(janus::max_of<std::int64_t>); }) == "P002");
     std::int64_t const before = janus::time_monotonic_nanos();
     CHECK(janus::time_monotonic_nanos() >= before);
     CHECK(janus::now().millis() > 1'600'000'000'000);

@@ -110,10 +110,6 @@ void print_each_way()
     janus::print(true);
     janus::println();
     janus::println("x = ", 1, ", y = ", String("z"));
-    janus::print_int(true);
-    janus::print_int(janus::none);
-    janus::print_float(1.5);
-    janus::print_bool(false);
     janus::eprintln("oops");
 }
 
@@ -124,7 +120,7 @@ TEST_CASE("print ends with a newline only after one single number", "[text][prin
     Recorder recorder;
     virtual_world::World world{janus::Seams{.output = &recorder}};
     world.run(&print_each_way);
-    CHECK(recorder.written == "42\nab12.0true\nx = 1, y = z\n1\n0\n1.500000\nfalse");
+    CHECK(recorder.written == "42\nab12.0true\nx = 1, y = z\n");
     CHECK(recorder.errors == "oops\n");
 }
 

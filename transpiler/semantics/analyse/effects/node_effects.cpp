@@ -131,7 +131,6 @@ static EffectSet effects_of_intrinsic(Intrinsic which)
     case Intrinsic::eprint:
     case Intrinsic::eprintln:
     case Intrinsic::log:
-    case Intrinsic::print_int:
         return {EffectKind::output};
     case Intrinsic::assert_:
         return {EffectKind::panics};

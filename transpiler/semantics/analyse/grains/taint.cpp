@@ -326,8 +326,8 @@ bool is_iterable(TypeRef type)
 /// Returns whether the result is a test, a count or the position of an element.
 bool only_measures(Function const& function)
 {
-    constexpr std::string_view names[] = {"binary_search", "char_count", "count",
-                                          "index_of",      "length",     "position"};
+    constexpr std::string_view names[] = {"binary_search", "char_count", "count", "index_of",
+                                          "position"};
     return function.result->kind == TypeKind::boolean || reads_only_length(function) ||
            std::ranges::count(names, function.name) != 0;
 }

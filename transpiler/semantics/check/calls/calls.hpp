@@ -60,6 +60,8 @@ public:
     bool any_takes(std::vector<Function*> const& functions, CallArguments const& arguments);
 
 private:
+    Expr* call_written_method(Expr* receiver, ast::Name name, CallArguments const& arguments,
+                              TypeRef expected);
     Expr* call_free_function(Expr* receiver, ast::Name name, CallArguments const& arguments,
                              TypeRef expected);
     Expr* with_expected_error(Expr* result, TypeRef expected);
@@ -209,7 +211,7 @@ class Intrinsics : public BodyPart {
 public:
     using BodyPart::BodyPart;
 
-    /// Returns `?i64` if the value is a bare `null` or `None`, and null otherwise. It lets such a
+    /// Returns `?i64` if the value is a bare `null`, and null otherwise. It lets such a
     /// value be printed although its type cannot be inferred.
     TypeRef type_of_null(ast::Expr const* value);
     std::vector<Expr*> values(ast::List<ast::Argument> arguments);
@@ -223,8 +225,7 @@ private:
     Expr* wrapper_call(ast::Call const& expression, std::string_view name, TypeRef expected);
     Expr* error_wrapper(ast::Call const& expression, TypeRef result);
     Expr* minimum(Intrinsic which, ast::Call const& expression);
-    Expr* grain_call(ast::Call const& expression, std::string_view name);
-    Expr* command_call(ast::Call const& expression, std::string_view name);
+    Expr* lookup_call(ast::Call const& expression);
     Expr* storage_call(ast::Call const& expression, std::string_view name);
     Expr* print_call(Intrinsic which, ast::Call const& expression);
     Expr* log_message(ast::Expr const* expression);

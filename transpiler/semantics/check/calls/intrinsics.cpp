@@ -10,9 +10,7 @@ namespace janus::semantics {
 
 TypeRef Intrinsics::type_of_null(ast::Expr const* value)
 {
-    auto const* name = ast::get_if<ast::NameExpr>(value);
-    bool const null =
-        value->kind == ast::ExprKind::null_literal || (name && name->name.text == "None");
+    bool const null = value->kind == ast::ExprKind::null_literal;
     return null ? environment_.option(scalar(TypeKind::i64)) : nullptr;
 }
 
@@ -42,12 +40,6 @@ Expr* Intrinsics::intrinsic_call(ast::Call const& expression, std::string_view n
     if (name == "eprintln") {
         return print_call(Intrinsic::eprintln, expression);
     }
-    if (name == "print_int") {
-        std::vector<Expr*> const made = values(expression.arguments);
-        return made.size() == 1
-                   ? intrinsic(Intrinsic::print_int, made, scalar(TypeKind::void_), expression.span)
-                   : wrong_argument_count("`print_int`", 1, made.size(), expression.span);
-    }
     if (name == "assert") {
         return assert_call(expression);
     }
@@ -69,11 +61,8 @@ Expr* Intrinsics::intrinsic_call(ast::Call const& expression, std::string_view n
     if (name == "whereis") {
         return parts_.messages.whereis(expression, nullptr, expected);
     }
-    if (name == "grain" || (name == "lookup" && expression.arguments.size() == 3)) {
-        return grain_call(expression, name);
-    }
-    if (name == "send" || name == "send_after" || name == "try_send") {
-        return command_call(expression, name);
+    if (name == "lookup" && expression.arguments.size() == 3) {
+        return lookup_call(expression);
     }
     return storage_call(expression, name);
 }
@@ -131,20 +120,14 @@ Expr* Intrinsics::minimum(Intrinsic which, ast::Call const& expression)
         which, left, check(expression.arguments[1].value, left->type), expression.span);
 }
 
-/// Checks `grain(Account, "ann")`, or `lookup(Account, "customers", "ann")` for a grain in a
-/// namespace.
-Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
+/// Checks `lookup(Account, "customers", "ann")`, which names a grain in a namespace.
+Expr* Intrinsics::lookup_call(ast::Call const& expression)
 {
-    ActorClass const named = expression.arguments.empty() || !expression.arguments[0].value
-                                 ? ActorClass{}
-                                 : parts_.spawning.named_actor(expression.arguments[0].value);
+    ast::Expr const* const grain = expression.arguments[0].value;
+    ActorClass const named = grain ? parts_.spawning.named_actor(grain) : ActorClass{};
     if (named.symbol.kind != SymbolKind::actor || !named.symbol.actor->grain) {
         return fail(Code::S2001, expression.span,
-                    "the first argument of `{}` must be the name of a grain", name);
-    }
-    if (name == "grain") {
-        return parts_.spawning.grain_reference(named, expression.arguments.subspan(1),
-                                               expression.span, /*activate=*/false);
+                    "the first argument of `lookup` must be the name of a grain");
     }
     std::vector<Local*> const& identity = named.symbol.actor->parameters;
     TypeRef const text = environment_.string();
@@ -160,28 +143,6 @@ Expr* Intrinsics::grain_call(ast::Call const& expression, std::string_view name)
         key = call_builtin(prelude_function("lookup.key"), {space, key}, text, expression.span);
     }
     return made;
-}
-
-/// Checks `send a, m`, `try_send a, m` or `send_after ms, a, m`.
-Expr* Intrinsics::command_call(ast::Call const& expression, std::string_view name)
-{
-    need_cluster(expression.callee->span, quoted(name));
-    if (name == "send_after") {
-        if (expression.arguments.size() != 3) {
-            return wrong_argument_count("`send_after`", 3, expression.arguments.size(),
-                                        expression.span);
-        }
-        Expr* delay = parts_.expressions.check_time(expression.arguments[0].value);
-        return parts_.messages.send_after(delay, check(expression.arguments[1].value),
-                                          expression.arguments[2].value, expression.span);
-    }
-    if (expression.arguments.size() != 2 || !expression.arguments[0].value ||
-        !expression.arguments[1].value) {
-        return wrong_argument_count(quoted(name), 2, expression.arguments.size(), expression.span);
-    }
-    return parts_.messages.send(check(expression.arguments[0].value), expression.arguments[1].value,
-                                expression.span,
-                                name == "send" ? Intrinsic::send : Intrinsic::try_send);
 }
 
 /// Checks an unqualified call, inside a grain, of a function of the mixins `Storage` and `Caching`.

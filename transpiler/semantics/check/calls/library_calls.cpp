@@ -117,17 +117,11 @@ Expr* LibraryCalls::namespace_call(ast::Call const& expression, ast::Expr const*
     return library.empty() ? nullptr : library_call(expression, library, name, expected);
 }
 
-/// Checks a call that maps to an intrinsic or a method, such as `math.min(a, b)` or
-/// `string.len(s)`.
+/// Checks a call that maps to a method, such as `string.trim(s)`.
 Expr* LibraryCalls::library_call(ast::Call const& expression, std::string_view library,
                                  ast::Name name, TypeRef expected)
 {
-    if (library == "math" || library == "io") {
-        if (Expr* made = parts_.intrinsics.intrinsic_call(expression, name.text, expected)) {
-            return made;
-        }
-    }
-    if (has_methods(library) && !expression.arguments.empty() && expression.arguments[0].value) {
+    if (library == "string" && !expression.arguments.empty() && expression.arguments[0].value) {
         Expr* receiver = check(expression.arguments[0].value);
         if (is_error(receiver) ||
             !methods_of(environment_, resolve(receiver->type), name.text).empty()) {
@@ -147,7 +141,11 @@ Expr* LibraryCalls::not_in_library(std::string_view library, ast::Name name, Cod
     }
     auto problem = diagnostic(code, name.span, "`std.{}` has no {} `{}`", library,
                               code == Code::S0002 ? "function" : "member", name.text);
-    suggest_nearest(problem, name.text, names);
+    if (is_callable_name(environment_.prelude, name.text)) {
+        problem.suggest(fmt::format("call `{}(…)` without `{}.`", name.text, library));
+    } else {
+        suggest_nearest(problem, name.text, names);
+    }
     return fail(std::move(problem));
 }
 
@@ -155,12 +153,11 @@ Expr* LibraryCalls::not_in_library(std::string_view library, ast::Name name, Cod
 
 Expr* LibraryCalls::intrinsic_method(Expr* receiver, ast::Name name, CallArguments const& arguments)
 {
-    constexpr std::array<std::pair<std::string_view, Intrinsic>, 5> printing{{
+    constexpr std::array<std::pair<std::string_view, Intrinsic>, 4> printing{{
         {"print", Intrinsic::print},
         {"println", Intrinsic::println},
         {"eprint", Intrinsic::eprint},
         {"eprintln", Intrinsic::eprintln},
-        {"print_int", Intrinsic::print_int},
     }};
     if (name.text == "abs" && arguments.written.empty()) {
         return absolute(receiver, arguments.span);
@@ -181,8 +178,8 @@ Expr* LibraryCalls::intrinsic_method(Expr* receiver, ast::Name name, CallArgumen
 
 Expr* LibraryCalls::intrinsic_value(ast::Name name, TypeRef expected)
 {
-    constexpr std::string_view unary[] = {"Some",   "Ok",       "Err",       "print", "println",
-                                          "eprint", "eprintln", "print_int", "abs"};
+    constexpr std::string_view unary[] = {"Some",    "Ok",     "Err",      "print",
+                                          "println", "eprint", "eprintln", "abs"};
     bool const is_binary = name.text == "min" || name.text == "max";
     bool const is_intrinsic = is_binary || std::ranges::count(unary, name.text) != 0;
     if (!is_intrinsic || !expected || resolve(expected)->kind != TypeKind::function) {

@@ -94,10 +94,6 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
             return made;
         }
     }
-    if (type->kind == TypeKind::array && arguments.written.empty() &&
-        (name.text == "len" || name.text == "length")) {
-        return parts_.members.array_length(receiver, arguments.span);
-    }
     if (parts_.members.view_if_mutated(*receiver, name.text)) {
         return call_method(receiver, name, arguments, expected);
     }
@@ -119,6 +115,21 @@ Expr* Methods::call_method(Expr* receiver, ast::Name name, CallArguments const& 
     }
     check_for_errors_only(arguments);
     return parts_.members.no_member(receiver, name, arguments.span);
+}
+
+/// Checks `value.name(…)`, and reports parentheses after a property.
+Expr* Methods::call_written_method(Expr* receiver, ast::Name name, CallArguments const& arguments,
+                                   TypeRef expected)
+{
+    Expr* const made = call_method(receiver, name, arguments, expected);
+    // `last()` is also an adapter of every collection, and `bearer` is documented in both forms.
+    if (made->kind == ExprKind::call && as<Call>(*made).function->property && name.text != "last" &&
+        name.text != "bearer") {
+        report(diagnostic(Code::S0002, name.span, "`{}` is a property, not a method", name.text)
+                   .suggest(fmt::format("write `.{}` without parentheses", name.text))
+                   .fix({{{name.span.file, name.span.end, arguments.span.end}, ""}}));
+    }
+    return made;
 }
 
 /// Calls a free function that takes the receiver first, or returns null if there is none. A
@@ -264,8 +275,7 @@ Expr* Methods::value_method(Expr* receiver, ast::Name name, CallArguments const&
         return intrinsic(Intrinsic::to_text, {parts_.intrinsics.displayed(receiver)},
                          environment_.string(), arguments.span);
     }
-    if (is_flags(type) && (name.text == "has" || name.text == "contains") &&
-        arguments.written.size() == 1) {
+    if (is_flags(type) && name.text == "has" && arguments.written.size() == 1) {
         return intrinsic(Intrinsic::flags_has,
                          {receiver, check_as(arguments.written[0].value, receiver->type)},
                          scalar(TypeKind::boolean), arguments.span);
@@ -322,23 +332,13 @@ static std::string help_for_unknown_function(Actor const& actor, std::string_vie
                        actor.name);
 }
 
-/// Checks a call on the name of an actor, grain or supervisor, such as `Name.spawn(…)`,
-/// `Name.get(…)` or `Name.start(…)`.
+/// Checks a call on the name of an actor, grain or supervisor, such as `Name.all(…)` or
+/// `Name.start(…)`.
 Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expression, ast::Name name)
 {
     Symbol const& base = named.symbol;
     if (base.kind == SymbolKind::actor) {
         Actor& actor = *base.actor;
-        if (name.text == "spawn" || name.text == "start" || name.text == "start_link") {
-            return actor.grain
-                       ? parts_.spawning.grain_reference(named, expression.arguments,
-                                                         expression.span, /*activate=*/true)
-                       : parts_.spawning.spawn_actor(named, expression.arguments, expression.span);
-        }
-        if (actor.grain && name.text == "get") {
-            return parts_.spawning.grain_reference(named, expression.arguments, expression.span,
-                                                   /*activate=*/false);
-        }
         if (Expr* made = parts_.queries.query(actor, expression, name)) {
             return made;
         }
@@ -353,7 +353,7 @@ Expr* Methods::start_declared(ActorClass const& named, ast::Call const& expressi
                                actor.grain ? "grain" : "actor", actor.name, name.text)
                         .suggest(help_for_unknown_function(actor, name.text)));
     }
-    if (name.text == "start" || name.text == "spawn" || name.text == "start_link") {
+    if (name.text == "start") {
         return parts_.spawning.start_supervisor(*base.supervisor, expression.arguments,
                                                 expression.span);
     }
@@ -400,7 +400,7 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
     CallArguments const arguments{nullptr, expression.arguments, expression.span, type_arguments};
     if (callee.optional) {
         return parts_.errors.inside_option(*callee.base, arguments.span, [&](Expr* receiver) {
-            return call_method(receiver, name, arguments.on(receiver), nullptr);
+            return call_written_method(receiver, name, arguments.on(receiver), nullptr);
         });
     }
     parts_.members.record_base(callee);
@@ -455,7 +455,7 @@ Expr* Methods::call_member(ast::Call const& expression, ast::Member const& calle
                                return method->name == name.text;
                            });
     Expr* receiver = of_result ? parts_.channels.check_fallible(callee.base) : check(callee.base);
-    return call_method(receiver, name, arguments.on(receiver), expected);
+    return call_written_method(receiver, name, arguments.on(receiver), expected);
 }
 
 Expr* Methods::call_static(TypeRef type, CallArguments const& arguments, ast::Name name,

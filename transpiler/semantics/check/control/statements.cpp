@@ -277,7 +277,7 @@ bool Statements::compound(ast::Assign const& syntax, Assign& made)
     operation.op_span = syntax.op_span;
     operation.left = syntax.target;
     operation.right = syntax.value;
-    Expr* result = parts_.operators.binary(operation, target->type);
+    Expr* result = parts_.operators.binary(operation, target->type, /*assigns=*/true);
     if (is_error(result) || result->kind != ExprKind::binary) {
         return false;
     }

@@ -180,7 +180,8 @@ public:
     Expr* boolean(ast::Expr const* expression);
     Expr* cast(ast::Cast const& expression);
     Expr* range(ast::Range const& expression);
-    Expr* binary(ast::Binary const& expression, TypeRef expected);
+    /// `assigns` is set for `a += b`, which also appends to a string, bytes or a list.
+    Expr* binary(ast::Binary const& expression, TypeRef expected, bool assigns = false);
     /// Gives a diverging value the type `type`, because the generated C++ needs a type even for the
     /// first argument of `min(todo(), 1)`. Returns other values unchanged.
     Expr* with_type(Expr* value, TypeRef type);

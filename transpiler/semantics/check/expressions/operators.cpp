@@ -91,21 +91,7 @@ Expr* Operators::unary(ast::Unary const& expression, TypeRef expected)
 
 Expr* Operators::boolean(ast::Expr const* expression)
 {
-    Expr* made = check(expression, scalar(TypeKind::boolean));
-    bool const counts =
-        made->kind == ExprKind::call && as<Call>(*made).function->kind == FunctionKind::builtin;
-    if (!counts || resolve(made->type)->kind != TypeKind::i32) {
-        return coerce(made, scalar(TypeKind::boolean));
-    }
-    // The library's C-style functions return 1 or 0, which is accepted with a warning.
-    report(diagnostic(Code::W0100, expression->span, "an integer is used as a condition")
-               .suggest("compare it: `… == 1`"));
-    auto* zero = node<Integer>(ExprKind::integer, expression->span, made->type);
-    auto* test = node<Binary>(ExprKind::binary, expression->span, scalar(TypeKind::boolean));
-    test->op = BinaryOp::not_equal;
-    test->left = made;
-    test->right = zero;
-    return test;
+    return coerce(check(expression, scalar(TypeKind::boolean)), scalar(TypeKind::boolean));
 }
 
 Expr* Operators::cast(ast::Cast const& expression)
@@ -220,7 +206,7 @@ static BinaryOp lowered(ast::BinaryOp op)
     }
 }
 
-Expr* Operators::binary(ast::Binary const& expression, TypeRef expected)
+Expr* Operators::binary(ast::Binary const& expression, TypeRef expected, bool assigns)
 {
     switch (expression.op) {
     case ast::BinaryOp::or_:
@@ -264,7 +250,14 @@ Expr* Operators::binary(ast::Binary const& expression, TypeRef expected)
     if (op == BinaryOp::shift_left || op == BinaryOp::shift_right) {
         return shift(op, left, right, expression.span);
     }
-    return arithmetic(op, left, right, expression.span);
+    Expr* const made = arithmetic(op, left, right, expression.span);
+    if (op == BinaryOp::add && !assigns && made->kind == ExprKind::binary &&
+        as<Binary>(*made).op == BinaryOp::concatenate) {
+        report(diagnostic(Code::S0005, expression.op_span, "`+` cannot join two values of type {}",
+                          show(made->type))
+                   .suggest("write `++`", "++"));
+    }
+    return made;
 }
 
 Expr* Operators::coalesce(ast::Binary const& expression, TypeRef expected)

@@ -143,7 +143,7 @@ Expr* Messages::actor_method(Expr* receiver, ast::Name name, CallArguments const
         }
         return send(receiver, arguments.written[0].value, arguments.span, how);
     };
-    if (name.text == "send" || name.text == "tell") {
+    if (name.text == "send") {
         return one_message(Intrinsic::send);
     }
     if (name.text == "try_send") {

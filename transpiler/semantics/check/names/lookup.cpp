@@ -38,13 +38,6 @@ Expr* Lookup::name(ast::NameExpr const& expression, TypeRef expected)
             return parts_.cases.case_or_function(wanted, *case_, expression.span, expected);
         }
     }
-    if (name.text == "None") {
-        TypeRef const wanted = expected ? resolve(expected) : nullptr;
-        TypeRef const type = wanted && wanted->kind == TypeKind::option
-                                 ? wanted
-                                 : environment_.option(any(expression.span));
-        return node<Expr>(ExprKind::none, expression.span, type);
-    }
     if (Expr* made = parts_.library_calls.intrinsic_value(name, expected)) {
         return made;
     }
@@ -140,16 +133,9 @@ TypeRef Lookup::path_type(ast::Expr const* expression)
             symbol.kind == SymbolKind::trait || (symbol && !symbol.is_type())) {
             return nullptr;
         }
-        std::size_t wanted = symbol.type_parameters();
-        constexpr std::string_view aliases[] = {"Map",        "Vec",       "List",  "Array",
-                                                "OwnedSlice", "HashSet",   "Queue", "Stack",
-                                                "BTreeMap",   "BinaryHeap"};
-        if (!symbol && std::ranges::count(aliases, name->name.text) != 0) {
-            wanted = name->name.text.ends_with("Map") ? 2 : 1;
-        }
         // In `Set.new()`, the type arguments are inferred from the context.
         std::vector<TypeRef> arguments;
-        for (std::size_t at = 0; at < wanted; ++at) {
+        for (std::size_t at = 0; at < symbol.type_parameters(); ++at) {
             arguments.push_back(any(expression->span));
         }
         return types().find_named(name->name.text, arguments, name->span);
@@ -172,7 +158,8 @@ TypeRef Lookup::path_type(ast::Expr const* expression)
 
 // -- undefined names
 
-/// Returns the help text for a word of another language, such as `new`, or an empty string.
+/// Returns the help text for a word of another language, such as `new`, or an empty string. An
+/// entry that ends in `_` matches every word with that prefix.
 static std::string_view advice_for(std::string_view word)
 {
     constexpr auto known = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -193,11 +180,30 @@ static std::string_view advice_for(std::string_view word)
         {"RwLock", "keep the value in an actor, which handles one message at a time"},
         {"WaitGroup", "remove it; a `nursery do … end` waits for its tasks"},
         {"range", "write `0..<n`"},
+        {"int", "the type is `i64`; convert a number with `as i64`"},
+        {"float", "the type is `f64`; convert a number with `as f64`"},
+        {"str", "the type is `String`; convert a value with `$\"{value}\"`"},
+        {"string", "the type is `String`; convert a value with `$\"{value}\"`"},
+        {"send", "write `target.send(message)`"},
+        {"try_send", "write `target.try_send(message)`"},
+        {"send_after", "write `target.send_after(delay, message)`"},
+        {"grain", "refer to a grain by its key, as in `Account(key)`"},
+        {"io", "call `print`, `println`, `eprintln` or `read_line` without `io.`"},
+        {"process", "write `args()`, `env(name)`, `exit(code)` or `os.run(program, arguments)`"},
+        {"readFile", "write `fs.read(path)`"},
+        {"writeFile", "write `fs.write(path, text)`"},
+        {"mem", "remove the allocator; memory is managed automatically"},
+        {"random_", "write `random.int(low, high)` or `random.float()`"},
+        {"str_", "call a method of the string, as in `text.contains(part)`"},
+        {"fs_", "call a function of the module `fs`, as in `fs.exists(path)`"},
+        {"time_", "use a `Timestamp`, a `Duration` or the module `time`, as in `time.millis()`"},
+        {"vector_", "use a list, as in `xs.push(value)`"},
         {"typeof", "write the type explicitly: `let x: i64 = …`"},
     });
-    auto const found =
-        std::ranges::find_if(known, [word](auto const& pair) { return pair.first == word; });
-    return found == known.end() ? std::string_view{} : found->second;
+    auto const found = std::ranges::find_if(known, [word](auto const& pair) {
+        return pair.first.ends_with('_') ? word.starts_with(pair.first) : word == pair.first;
+    });
+    return found == known.end() ? advice_for_type(word) : found->second;
 }
 
 /// Returns whether the type `self` has a field or a method with this name.
@@ -269,18 +275,15 @@ Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
                                  "write an explicit closure: `|value| value + 1`");
         return error_node(name.span);
     }
-    // The user may have written a conversion as a call, such as `i64("3")` or `string(3)`.
+    // The user may have written a conversion as a call, such as `i64("3")`.
     if (call && name.text.front() >= 'a') {
         if (TypeRef const type = types().find_named(name.text, {}, name.span)) {
             auto problem =
                 diagnostic(Code::S0002, name.span, "`{}` is a type, not a function", name.text);
             if (syntax) {
-                offer_conversion(problem, environment_, *syntax, type);
+                offer_conversion(problem, *syntax, type);
             }
-            return fail(
-                problem.suggest(type == environment_.string()
-                                    ? "to convert a value to a string, write `$\"{value}\"`"
-                                    : fmt::format("convert a number with `as {}`", name.text)));
+            return fail(problem.suggest(fmt::format("convert a number with `as {}`", name.text)));
         }
     }
     auto problem = diagnostic(call ? Code::S0002 : Code::S0001, name.span, "undefined {} `{}`",
@@ -323,7 +326,9 @@ void Lookup::suggest_name(Diagnostic& problem, ast::Name name, Role role)
     bool const call = role == Role::callee;
     Names const names =
         call ? callable_names(*body_.context.scope) : value_names(*body_.context.scope, name.text);
-    if (std::string const near{nearest_name(name.text, names_here(call), names)}; !near.empty()) {
+    std::string const near{nearest_name(name.text, names_here(call), names)};
+    // `Array` resembles the module `array`, but is meant as a type.
+    if (!near.empty() && advice_for_type(name.text).empty()) {
         problem.suggest(fmt::format("did you mean `{}`?", near), near);
         if (Local const* local = body_.scopes.find(near)) {
             problem.at(local->span, fmt::format("`{}` bound here", near));

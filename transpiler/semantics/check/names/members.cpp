@@ -128,7 +128,7 @@ Expr* Members::member_of_value(Expr* base, ast::Name name, Span span)
     if (type->kind == TypeKind::error) {
         return error_node(span);
     }
-    if (type->kind == TypeKind::array && (name.text == "len" || name.text == "length")) {
+    if (type->kind == TypeKind::array && name.text == "len") {
         return array_length(base, span);
     }
     if (type->kind == TypeKind::structure) {
@@ -150,6 +150,11 @@ Expr* Members::member_of_value(Expr* base, ast::Name name, Span span)
     }
     if (Expr* made = parts_.library_calls.duration(base, name, span)) {
         return made;
+    }
+    // A variable that a null test has narrowed keeps the properties of its option.
+    if (Expr* whole = parts_.narrowing.as_declared(base);
+        whole != base && (name.text == "is_some" || name.text == "is_none")) {
+        return member_of_value(whole, name, span);
     }
     return no_member(base, name);
 }
@@ -313,7 +318,7 @@ void Members::suggest_member(Diagnostic& problem, Expr const& base, ast::Name na
         problem.suggest(fmt::format(
             "a line that begins with `.` continues the previous line; write `Type.{}` instead",
             name.text));
-    } else if (actor && (name.text == "call" || name.text == "cast" || name.text == "tell")) {
+    } else if (actor && (name.text == "call" || name.text == "cast")) {
         problem.suggest(name.text == "call" ? "write `ask`" : "write `send`");
         problem.edits = {{name.span, name.text == "call" ? "ask" : "send"}};
     } else if (!near && name.text == "await") {

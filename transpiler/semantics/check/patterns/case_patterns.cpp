@@ -202,8 +202,6 @@ void CasePatterns::report_no_case(ast::PathPattern const& syntax, TypeRef type)
     if (!suggest_nearest(problem, last.text, case_names(scrutinee)) && syntax.positional &&
         !begins_like_type(last.text)) {
         problem.suggest("if the previous arm has several statements, put them in `do … end`");
-    } else if (scrutinee->kind == TypeKind::option && problem.replacement == "None") {
-        problem.suggest("did you mean `null`?", "null");
     }
     if (scrutinee->variants) {
         problem.at(scrutinee->variants->span, "declared here");
@@ -314,13 +312,19 @@ Pattern* CasePatterns::wrapper_pattern(ast::PathPattern const& syntax, TypeRef t
 {
     TypeRef const scrutinee = resolve(type);
     bool const option = scrutinee->kind == TypeKind::option;
-    if (option != (name == "Some" || name == "None")) {
+    // A wrong spelling must not be taken for a variable, or for a case of the value inside.
+    if (ast::Name const written = syntax.path.back(); name == "None" || name != written.text) {
+        std::string const right{name == "None" ? "null" : name};
+        report(
+            diagnostic(Code::S5003, written.span, "{} has no case `{}`", show(type), written.text)
+                .suggest(fmt::format("write `{}`", right))
+                .fix({{{syntax.span.file, syntax.span.begin, written.span.end}, right}}));
+        return path_pattern(syntax, environment_.error_type(), mutable_bindings);
+    }
+    if (option != (name == "Some")) {
         parts_.patterns.report_mismatch(syntax.span,
                                         fmt::format("`{}` cannot match {}", name, show(type)));
         return path_pattern(syntax, environment_.error_type(), mutable_bindings);
-    }
-    if (name == "None") {
-        return pattern_node<Pattern>(PatternKind::none, syntax.span, type);
     }
     PatternKind const kind = name == "Some" ? PatternKind::some
                              : name == "Ok" ? PatternKind::ok

@@ -1038,7 +1038,6 @@ std::string_view name_of(Intrinsic intrinsic)
     case Intrinsic::assert_: return "assert";
     case Intrinsic::mask: return "mask";
     case Intrinsic::open_error: return "open_error";
-    case Intrinsic::print_int: return "print_int";
     case Intrinsic::abs: return "abs";
     case Intrinsic::min: return "min";
     case Intrinsic::max: return "max";

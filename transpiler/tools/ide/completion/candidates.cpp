@@ -32,7 +32,6 @@ struct Builtin {
         supervisor_ref,
         self,
         self_of_grain,
-        actor_name,
         grain_name,
         indexed_grain_name, ///< The name is a prefix, which the name of an index follows.
         supervisor_name,
@@ -64,7 +63,6 @@ constexpr Builtin all_builtins[] = {
     {After::nothing, "max", "(a: T, b: T) -> T", "Returns the larger value."},
     {After::nothing, "abs", "(number: T) -> T", "Returns the absolute value."},
     {After::nothing, "Some", "(value: T) -> ?T", "Makes an option that has a value."},
-    {After::nothing, "None", ": ?T", "The option without a value, which is the same as `null`."},
     {After::nothing, "Ok", "(value: T) -> T ! E", "Makes a successful result."},
     {After::nothing, "Err", "(error: E) -> T ! E", "Makes a failed result."},
     {After::nothing, "whereis", "(name: String) -> ?ActorRef[M]",
@@ -110,9 +108,6 @@ constexpr Builtin all_builtins[] = {
     {After::self_of_grain, "forget", "(name: String)", "Cancels a reminder."},
     {After::self_of_grain, "viewers", "() -> HashMap[String, Caller]",
      "Returns the callers that follow a live view of this grain, by id."},
-    {After::actor_name, "spawn", "(arguments…) -> ActorRef[M]", "Starts the actor."},
-    {After::grain_name, "get", "(key…) -> GrainRef[M]",
-     "Returns a reference without activating the grain."},
     {After::grain_name, "all",
      "(prefix: String = \"\", after: ?K = null, limit: ?i64) -> [K] ! AskError",
      "Returns the stored keys: one page, or all with `limit: null`.", /*waits=*/true},
@@ -661,7 +656,9 @@ private:
 
     void add_actor_functions(Actor const& actor)
     {
-        add_builtins(actor.grain ? After::grain_name : After::actor_name, found_);
+        if (actor.grain) {
+            add_builtins(After::grain_name, found_);
+        }
         for (GrainIndex const& index : actor.indexes) {
             std::size_t const first = found_.size();
             add_builtins(After::indexed_grain_name, found_);

@@ -13,7 +13,6 @@
 #include <janus/string.hpp>
 #include <janus/task.hpp>
 #include <janus/values/errors/io_error.hpp>
-#include <janus/values/language/placeholder.hpp>
 
 namespace janus {
 
@@ -53,43 +52,27 @@ private:
     std::shared_ptr<State> state_;
 };
 
-/// A placeholder for Janus's allocators, which the library accepts and ignores.
-struct Allocator {
-    friend bool operator==(Allocator, Allocator) { return true; }
-    template <class Archive> void serialize(Archive&, unsigned) {}
-};
-
-/// A placeholder for Janus's arenas. Its methods do nothing.
-struct Arena {
-    /// Returns a placeholder allocator.
-    Allocator allocator() const { return {}; }
-    /// Does nothing.
-    void reset() const {}
-    /// Does nothing.
-    void deinit() const {}
-
-    friend bool operator==(Arena, Arena) { return true; }
-    template <class Archive> void serialize(Archive&, unsigned) {}
-};
-
-namespace detail {
-template <> inline constexpr bool is_builtin_record<Allocator> = true;
-template <> inline constexpr bool is_builtin_record<Arena> = true;
-} // namespace detail
-
 /// Opens a file. Mode `r` reads the whole file into memory, `w` creates or truncates the file, and
 /// `a` appends to it. Any other mode fails with `Other`.
 IoTask<File> open_file(String path, String mode = "r");
 /// Returns the path of `part` inside `folder`. Fails with `Denied` if the part is absolute or leads
 /// out of the folder. It does not look at the disk, so it knows no symbolic links.
 Result<String, IoError> join_paths(String const& folder, String const& part);
+/// Returns the working directory.
+String fs_getcwd();
+/// Returns the extension of a path with its dot, or an empty string.
+String fs_path_extension(String const& path);
+/// Returns the last part of a path.
+String fs_path_basename(String const& path);
+/// Returns a path without its last part.
+String fs_path_dirname(String const& path);
 
 /// Yields the content of a file as a string.
-JANUS_NEEDS_STDLIB IoTask<String> read_file(String path, Allocator = {});
+JANUS_NEEDS_STDLIB IoTask<String> read_file(String path);
 /// Yields the content of a file as bytes.
 JANUS_NEEDS_STDLIB IoTask<Bytes> read_file_bytes(String path);
 /// Creates a file, or replaces its content.
-JANUS_NEEDS_STDLIB IoTask<> write_file(String path, String content, Allocator = {});
+JANUS_NEEDS_STDLIB IoTask<> write_file(String path, String content);
 /// Creates a file of bytes, or replaces its content.
 JANUS_NEEDS_STDLIB IoTask<> write_file_bytes(String path, Bytes content);
 /// Appends to a file, and creates the file if necessary.

@@ -177,7 +177,7 @@ Result<String, IoError> join_paths(String const& folder, String const& part)
     return String((std::filesystem::path(folder.view()) / inner).string());
 }
 
-IoTask<String> read_file(String path, Allocator)
+IoTask<String> read_file(String path)
 {
     detail::require(Pledge::fs_read);
     auto work =
@@ -207,7 +207,7 @@ IoTask<Bytes> read_file_bytes(String path)
     co_return bytes;
 }
 
-IoTask<> write_file(String path, String content, Allocator)
+IoTask<> write_file(String path, String content)
 {
     detail::require(Pledge::fs_write);
     auto work = spawn_blocking([&files = file_system(), path = path.to_std(), content] {
@@ -334,6 +334,27 @@ Task<Option<String>> next_line()
     });
     Option<String> line = co_await work;
     co_return line;
+}
+
+String fs_getcwd()
+{
+    std::error_code error;
+    return String(std::filesystem::current_path(error).string());
+}
+
+String fs_path_extension(String const& path)
+{
+    return String(std::filesystem::path(path.to_std()).extension().string());
+}
+
+String fs_path_basename(String const& path)
+{
+    return String(std::filesystem::path(path.to_std()).filename().string());
+}
+
+String fs_path_dirname(String const& path)
+{
+    return String(std::filesystem::path(path.to_std()).parent_path().string());
 }
 
 } // namespace janus

@@ -50,9 +50,5 @@ template <class T> List<T> zeros(Index count)
 {
     return List<T>::filled(T{}, count);
 }
-template <class T, class Allocator> List<T> zeros(Index count, Allocator const&)
-{
-    return zeros<T>(count);
-}
 
 } // namespace janus

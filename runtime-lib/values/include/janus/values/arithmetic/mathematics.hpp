@@ -115,11 +115,6 @@ inline double natural_log(double x)
 {
     return std::log(x);
 }
-/// Returns the absolute value.
-inline double abs_f64(double x)
-{
-    return std::fabs(x);
-}
 /// Returns pi.
 inline double math_pi()
 {
@@ -132,17 +127,6 @@ inline double math_e()
 }
 
 // -- conversions
-
-/// Widens an integer to 64 bits.
-inline std::int64_t i32_to_i64(std::int32_t x)
-{
-    return x;
-}
-/// Converts an integer to a float exactly.
-inline double i32_to_f64(std::int32_t x)
-{
-    return x;
-}
 
 /// The error of `to[T](x)`: the value does not fit into `T`.
 struct ConvertError {

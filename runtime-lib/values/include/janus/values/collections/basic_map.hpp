@@ -78,10 +78,6 @@ public:
             std::get<1>(*entry) = std::move(value);
         }
     }
-    /// Does the same as `set`.
-    void put(K key, V value) { set(std::move(key), std::move(value)); }
-    /// Does the same as `set`.
-    void insert(K key, V value) { set(std::move(key), std::move(value)); }
 
     /// Returns the value of `key`, or null if the key is absent.
     Option<V> get(K const& key) const
@@ -105,10 +101,6 @@ public:
     }
     /// Returns whether `key` is present.
     bool contains(K const& key) const { return entry_of(key) != nullptr; }
-    /// Does the same as `contains`.
-    bool has(K const& key) const { return contains(key); }
-    /// Does the same as `contains`.
-    bool contains_key(K const& key) const { return contains(key); }
     /// Removes `key` and returns its value, or returns null if the key is absent.
     Option<V> remove(K const& key)
     {

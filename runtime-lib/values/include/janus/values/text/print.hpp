@@ -2,10 +2,8 @@
 // Janus's `print` family. Each call is atomic, and any thread may make it. Standard output is
 // flushed at every newline and before the program ends. Write errors are ignored.
 
-#include <cstdint>
 #include <string>
 #include <string_view>
-#include <type_traits>
 
 #include <janus/option.hpp>
 #include <janus/values/text/text.hpp>
@@ -75,26 +73,5 @@ template <class... Arguments> void eprintln(Arguments const&... arguments)
 {
     detail::print_error(detail::joined_text(arguments...) += '\n');
 }
-
-/// Prints a decimal integer and a newline. `true` prints as 1, and `false` and `null` as 0.
-template <class T> void print_int(T value)
-{
-    if constexpr (std::is_same_v<T, None>) {
-        println(0);
-    } else if constexpr (std::is_same_v<T, bool>) {
-        println(value ? 1 : 0);
-    } else if constexpr (std::is_same_v<T, char32_t> || std::is_enum_v<T>) {
-        println(static_cast<std::uint32_t>(value));
-    } else if constexpr (detail::OptionShape<T>) {
-        value.is_some() ? print_int(*value) : println(0);
-    } else {
-        println(value);
-    }
-}
-
-/// Prints a number with six decimals and a newline.
-void print_float(double value);
-/// Prints `true` or `false` without a newline.
-void print_bool(bool value);
 
 } // namespace janus
