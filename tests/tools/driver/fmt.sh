@@ -30,7 +30,7 @@ cat >heads.jan <<'JANUS'
 func main() do
     match f(P { a: 1 }) do
         | Some(_) => do end
-        | None => println("two")
+        | null => println("two")
     end
     match P { a: 1 } do
         | P { a } => do end
@@ -42,8 +42,7 @@ func main() do
     end
 end
 JANUS
-sed -E 's/^(    match .*)\{$/\1do/; s/^    \}/    end/; s/^( {8})(.*),$/\1| \2/; s/\{\}/do end/' \
-    heads.jan >wanted.jan
+cp heads.jan wanted.jan
 run fmt heads.jan
 expect_code 0
 diff wanted.jan heads.jan || fail "the braces in a head were taken for a block"
