@@ -1,5 +1,5 @@
 janus_add_component(core PACKAGES Boost LIBRARIES ${CMAKE_DL_LIBS}
-  FOLDERS src ../values/src/values ../values/src/codec ../values/src/wire)
+  FOLDERS src ../values/src ../wire/src)
 janus_contain_fmt(janus_core)
 include(JanusOptionOwners)
 janus_add_option_owners(janus_core)

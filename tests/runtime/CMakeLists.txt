@@ -12,7 +12,7 @@ target_link_libraries(runtime_test_header PUBLIC janus_core janus_test_main janu
   fmt::fmt SQLite3::SQLite3 OpenSSL::SSL absl::time_zone)
 
 # The tests of several components send these messages.
-set(samples "${CMAKE_CURRENT_SOURCE_DIR}/values/wire/sample_messages.cpp")
+set(samples "${CMAKE_CURRENT_SOURCE_DIR}/wire/wire/sample_messages.cpp")
 add_library(runtime_test_samples STATIC "${samples}")
 janus_own_target(runtime_test_samples)
 janus_use_shared_header(runtime_test_samples runtime_test_header)
@@ -49,12 +49,12 @@ function(add_runtime_tests program)
   add_dependencies(runtime_tests ${program})
 endfunction()
 
-set(stdlib_folders values/calendar values/encoding libs/std/files libs/auth values/json)
+set(stdlib_folders libs/std/calendar libs/std/encoding libs/std/files libs/auth libs/std/json)
 set(net_folders libs/http libs/std/net cluster/link)
 set(cluster_folders cluster libs/clients libs/groups libs/posts libs/transactions)
 
 add_runtime_tests(stdlib_tests ${stdlib_folders})
-add_runtime_tests(core_tests actors values)
+add_runtime_tests(core_tests actors values wire)
 add_runtime_tests(net_tests ${net_folders} libs/interop)
 add_runtime_tests(grains_tests grains libs/queries tools/state stores)
 add_runtime_tests(cluster_tests ${cluster_folders})
@@ -70,7 +70,7 @@ endif()
 # A later line takes a subfolder out of the unit of an earlier line.
 janus_compile_as_one(actors actors/actor actors/message actors/scheduler actors/task
   actors/supervision actors/observe actors/memory)
-janus_compile_as_one(values values/values values/codec)
+janus_compile_as_one(values values/values wire/codec)
 janus_compile_as_one(stdlib ${stdlib_folders})
 janus_compile_as_one(grains grains tools/state stores)
 janus_compile_as_one(queries libs/queries stores/views)

@@ -1,7 +1,7 @@
 // Decodes arbitrary bytes as a message from another node, and applies them as edits to a valid
 // message. The result must be either a message or a rejection.
-#include "../../runtime/values/wire/sample_messages.hpp"
-#include "../../runtime/values/wire/two_nodes.hpp"
+#include "../../runtime/wire/wire/sample_messages.hpp"
+#include "../../runtime/wire/wire/two_nodes.hpp"
 
 #include <cstdint>
 #include <cstdlib>

@@ -11,7 +11,8 @@ rm -rf "$copy"
 mkdir -p "$copy/runtime-lib/tools"
 cd "$JANUS_SOURCE"
 cp -R CMakeLists.txt LICENSE README.md cmake docs templates tests transpiler "$copy"
-cp -R runtime-lib/{CMakeLists.txt,values,actors,grains,cluster,main,stores} "$copy/runtime-lib"
+cp -R runtime-lib/{CMakeLists.txt,values,actors,wire,stdlib,transport,grains,cluster,main,stores} \
+    "$copy/runtime-lib"
 cp -R runtime-lib/tools/sim "$copy/runtime-lib/tools"
 rm -r "$copy/runtime-lib/tools/sim/src/sim/rehearsal"
 (cd "$copy/tests/runtime" && eval rm -r $(listed file))

@@ -8,7 +8,7 @@
 
 #include <samples.jan.hpp>
 
-#include "../../runtime/values/wire/two_nodes.hpp"
+#include "../../runtime/wire/wire/two_nodes.hpp"
 
 namespace {
 

@@ -7,7 +7,9 @@ shopt -s nullglob
 
 # Assigns each layer to the component whose CMakeLists.txt compiles its folder. A deeper list comes
 # later, and wins.
-declare -A component_of=([grain]=grains [grains]=grains [cluster]=cluster [otlp]=admin) uses
+declare -A uses component_of=(
+    [stdlib]=stdlib [grain]=grains [grains]=grains [cluster]=cluster [otlp]=admin
+)
 while read -r list; do
     text=$(<"$list") part=${list%/*}
     while [[ $text =~ janus_(add|extend)_component\(([a-z]+)([^\)]*)\)(.*) ]]; do

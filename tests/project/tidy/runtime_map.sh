@@ -10,7 +10,7 @@ shopt -s nullglob
 
 cd "$1/runtime-lib"
 page=runtime-lib/README.md
-runtime=(values actors grains cluster main)
+runtime=(values actors wire stdlib transport grains cluster main)
 
 lines_in() { # FOLDER...
     find "$@" -regex '.*[.][ch]pp' -exec cat {} + -o -name '*.py' -exec cat {} + | wc -l

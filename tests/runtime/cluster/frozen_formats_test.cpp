@@ -11,8 +11,8 @@
 #include <catch2.hpp>
 #include <fmt/format.h>
 
-#include "../values/wire/sample_messages.hpp"
-#include "../values/wire/two_nodes.hpp"
+#include "../wire/wire/sample_messages.hpp"
+#include "../wire/wire/two_nodes.hpp"
 #include "activation/row_reading.hpp"
 #include "admin/inspector.hpp"
 #include "api/part/requests.hpp"
@@ -390,9 +390,9 @@ Declarations scan_runtime()
 {
     Declarations found;
     for (char const* const folder :
-         {"values/src/codec", "values/src/wire", "grains/src", "cluster/src", "libs/api/src",
-          "libs/clients/src", "libs/groups/src", "libs/interop/src", "libs/posts/src",
-          "libs/queries/src", "libs/transactions/src", "libs/workflows/src", "tools/admin/src"}) {
+         {"wire/src", "grains/src", "cluster/src", "libs/api/src", "libs/clients/src",
+          "libs/groups/src", "libs/interop/src", "libs/posts/src", "libs/queries/src",
+          "libs/transactions/src", "libs/workflows/src", "tools/admin/src"}) {
         fs::path const path = fs::path(JANUS_SOURCE_DIR) / "runtime-lib" / folder;
         for (fs::directory_entry const& entry : fs::recursive_directory_iterator(path)) {
             if (entry.is_regular_file()) {

@@ -4,7 +4,7 @@
 
 #include <catch2.hpp>
 
-#include "../values/wire/two_nodes.hpp"
+#include "../wire/wire/two_nodes.hpp"
 #include "activation/grain_host.hpp"
 #include "sample_grains.hpp"
 

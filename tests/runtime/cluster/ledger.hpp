@@ -6,7 +6,7 @@
 #include <janus/registry.hpp>
 #include <janus/supervisor.hpp>
 
-#include "../values/wire/sample_messages.hpp"
+#include "../wire/wire/sample_messages.hpp"
 
 namespace world_test {
 

@@ -7,7 +7,7 @@
 #include <janus/grain.hpp>
 
 #include "../tools/sim/sample_cluster.hpp"
-#include "../values/wire/two_versions.hpp"
+#include "../wire/wire/two_versions.hpp"
 #include "message/runtime.hpp"
 #include "sim/seeded_random.hpp"
 

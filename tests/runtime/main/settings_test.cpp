@@ -9,7 +9,7 @@
 #include <janus/system.hpp>
 #include <janus/values/text/print.hpp>
 
-#include "../values/wire/two_nodes.hpp"
+#include "../wire/wire/two_nodes.hpp"
 #include "forked_program.hpp"
 #include "wire/value_codec.hpp"
 

@@ -9,7 +9,6 @@
 #include <janus/core.hpp>
 
 #include <janus/await_callback.hpp>
-#include <janus/calendar.hpp>
 #include <janus/cancel_token.hpp>
 #include <janus/channel.hpp>
 #include <janus/cluster.hpp>
@@ -21,7 +20,6 @@
 #include <janus/encoding.hpp>
 #include <janus/grain.hpp>
 #include <janus/json.hpp>
-#include <janus/json_decode.hpp>
 #include <janus/keyed_ask.hpp>
 #include <janus/metrics.hpp>
 #include <janus/nursery.hpp>
@@ -45,9 +43,11 @@
 #include <janus/client.hpp>
 #endif
 #if __has_include(<janus/files.hpp>)
+#include <janus/calendar.hpp>
 #include <janus/date.hpp>
 #include <janus/detail/files/c_style.hpp>
 #include <janus/files.hpp>
+#include <janus/json_decode.hpp>
 #include <janus/url.hpp>
 #endif
 #if __has_include(<janus/http.hpp>)

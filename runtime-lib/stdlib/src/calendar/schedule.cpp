@@ -1,5 +1,5 @@
 // Parses cron expressions, reads time zones through the cctz in Abseil, and combines the two into
-// schedules. `calendar_next` offers those to programs.
+// schedules.
 #include "calendar/schedule.hpp"
 
 #include <algorithm>
@@ -14,8 +14,6 @@
 #include <vector>
 
 #include <fmt/format.h>
-
-#include <janus/calendar.hpp>
 
 namespace janus::detail {
 
@@ -352,19 +350,3 @@ Timestamp Schedule::current_instant_of(Occurrence const& occurrence) const
 }
 
 } // namespace janus::detail
-
-janus::Result<janus::Timestamp, janus::DecodeError> janus::calendar_next(Timestamp after,
-                                                                         String const& cron,
-                                                                         String const& zone)
-{
-    auto const schedule = detail::Schedule::parse(cron.view(), zone.view());
-    if (schedule.is_error()) {
-        return schedule.error();
-    }
-    constexpr Timestamp year_10000 = Timestamp::from_seconds(253'402'300'800);
-    if (after < Timestamp() || after >= year_10000) {
-        return DecodeError{
-            DecodeError::Invalid{{}, "the time to start from must be in the years 1970 to 9999"}};
-    }
-    return schedule->next_after(after).instant;
-}

@@ -10,7 +10,7 @@
 #include <janus/system.hpp>
 
 #include "../../actors/actor/virtual_world.hpp"
-#include "../../values/wire/sample_messages.hpp"
+#include "../../wire/wire/sample_messages.hpp"
 
 namespace keyed_ask_test {
 

@@ -6,7 +6,7 @@
 #include "sample_cluster.hpp"
 #include "wire/type_registry.hpp"
 
-#include "../../values/wire/two_nodes.hpp"
+#include "../../wire/wire/two_nodes.hpp"
 
 namespace world_test {
 

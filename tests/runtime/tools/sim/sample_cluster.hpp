@@ -6,7 +6,7 @@
 #include <janus/registry.hpp>
 
 #include "../../actors/actor/virtual_world.hpp"
-#include "../../values/wire/sample_messages.hpp"
+#include "../../wire/wire/sample_messages.hpp"
 #include "peer/peers.hpp"
 #include "sim/world.hpp"
 

@@ -8,7 +8,7 @@
 
 #include <janus/codec.hpp>
 
-#include "../values/sample_types.hpp"
+#include "../../values/values/sample_types.hpp"
 #include "codec/layout.hpp"
 #include "codec/unknown_field_keeper.hpp"
 

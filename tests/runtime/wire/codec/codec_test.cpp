@@ -5,7 +5,7 @@
 
 #include <janus/codec.hpp>
 
-#include "../values/sample_types.hpp"
+#include "../../values/values/sample_types.hpp"
 #include "codec/unknown_field_keeper.hpp"
 
 using janus::Bytes;

@@ -4,7 +4,7 @@
 #include <janus/actor.hpp>
 #include <janus/detail/wire/wire_message.hpp>
 
-#include "../values/sample_types.hpp"
+#include "../../values/values/sample_types.hpp"
 #include "two_versions.hpp"
 
 namespace wire_sample {
