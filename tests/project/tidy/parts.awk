@@ -3,6 +3,17 @@
 # simulator is an exception: the runtime's tests use it, so only its rehearsal may need a library.
 #
 # A public header, or the simulator, may include any header after `#if __has_include`.
+#
+# The parts in `allowed` have a stricter rule, which lists all other parts that they may include.
+# It keeps `values` free of the actors, and sockets and HTTP free of grains and of the cluster.
+BEGIN {
+    allowed["values"] = ""
+    allowed["wire"] = "values actors"
+    allowed["stdlib"] = "values actors wire"
+    allowed["transport"] = "values actors"
+    allowed["libs/std"] = "values actors wire stdlib transport libs/http"
+    allowed["libs/http"] = "values actors wire stdlib transport libs/std"
+}
 function part_of(path) {
     sub(/^runtime-lib\//, "", path)
     sub(/\/(src|include)\/.*/, "", path)
@@ -10,6 +21,11 @@ function part_of(path) {
 }
 function rank(part) {
     return part ~ /^stores\// ? 1 : part ~ /^libs\// ? 2 : part ~ /^tools\// ? 3 : 0
+}
+function may_include(part, own_rank, used) { # `used` is empty for a third-party header
+    if (used == "" || used == part) return 1
+    if (part in allowed) return index(" " allowed[part] " ", " " used " ")
+    return rank(used) <= own_rank
 }
 {
     files[NR] = header = $0
@@ -29,7 +45,7 @@ END {
             else if (line ~ /^#include/ && !has_asked) {
                 split(line, quoted, /[<">]/)
                 used = owner[quoted[2]]
-                if (used != part && rank(used) > own_rank)
+                if (!may_include(part, own_rank, used))
                     print files[i] ":" number ": " part " may not include a header of " used
             }
         }

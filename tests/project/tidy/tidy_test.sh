@@ -56,9 +56,13 @@ put runtime-lib/main/src/program/component.cpp '#include "actor/life.hpp"\n#incl
 put runtime-lib/tools/sim/src/sim/component.cpp '#include "actor/life.hpp"'
 put runtime-lib/actors/CMakeLists.txt 'janus_add_component(core)'
 put runtime-lib/cluster/CMakeLists.txt 'janus_add_component(cluster)'
-mkdir -p "$tree"/runtime-lib/{values,cluster/src/peer}
+mkdir -p "$tree"/runtime-lib/{values,wire,stdlib,transport,cluster/src/peer}
 put runtime-lib/libs/posts/src/posts/outbox.hpp ''
 put runtime-lib/grains/src/component.cpp '#include "posts/outbox.hpp"'
+# Only the rules for parts reject these two includes, because the layer table allows them.
+put runtime-lib/values/src/wire/upwards.cpp '#include <janus/reply.hpp>'
+put runtime-lib/cluster/src/transport/tls.hpp ''
+put runtime-lib/libs/http/src/http/sideways.cpp '#include "transport/tls.hpp"'
 put runtime-lib/actors/include/janus/core.hpp '#if __has_include(<x>)\n#include <janus/asio.hpp>'
 # The map has a false size, a missing file, too few rows, and a budget that is exceeded.
 put runtime-lib/README.md 'The budget is 1 lines.\n| `actors` | 900 | (actors/src/actor/io.hpp) |
@@ -129,7 +133,9 @@ runtime-lib/actors/src/seams/linux_header.cpp:1
 runtime-lib/actors/src/seams/linux_name.cpp:1
 runtime-lib/grains/src/activation/up.cpp:2
 runtime-lib/grains/src/parts/keys/sideways.cpp:1
+runtime-lib/libs/http/src/http/sideways.cpp:1
 runtime-lib/main/src/program/component.cpp:2
+runtime-lib/values/src/wire/upwards.cpp:1
 templates/cpp/unused.cpp.in:1
 tests/project/tidy/tidy.sh:1
 tests/compiler/unit/pipes.sh:1
