@@ -3,7 +3,7 @@
 # whether the runtime has outgrown the budget that the map states. --update rewrites the sizes.
 #
 # A size is rounded to hundreds. It may be off by 3 % or 100 lines, so that a small change need not
-# touch the map. The budget is compared with the exact size.
+# touch the map. The budget is compared with the exact size. No size counts the code for Windows.
 set -euo pipefail
 export LC_ALL=C
 shopt -s nullglob
@@ -13,7 +13,8 @@ page=runtime-lib/README.md
 runtime=(values actors wire stdlib transport grains cluster main)
 
 lines_in() { # FOLDER...
-    find "$@" -regex '.*[.][ch]pp' -exec cat {} + -o -name '*.py' -exec cat {} + | wc -l
+    find "$@" -path '*/platform/windows' -prune -o \
+        -regex '.*[.][ch]pp' -exec cat {} + -o -name '*.py' -exec cat {} + | wc -l
 }
 rounded() { sed -E 's/([0-9])([0-9]{3})$/\1,\2/' <<<"$((($1 + 50) / 100 * 100))"; }
 
