@@ -8,7 +8,7 @@ cd "$work" && mkdir new || exit 2
 
 cat >shop.jan <<'JANUS'
 enum Size { Small, Large }
-union Price { Free, Fixed { cents: i64 } }
+enum Price { Free, Fixed { cents: i64 } }
 struct Item { title: String, count: i32, price: Price, parts: [Item] }
 struct Wish { size: Size, amount: u16, remark: ?String }
 struct Sign { text: String }

@@ -52,8 +52,8 @@ actor Shop(stock: ActorRef[StockMsg]) implements ShopMsg do
     var prices: Deque[i64] := Deque.new()
     var ranks: SortedMap[i64, String] := {}
     var dearest: PriorityQueue[i64] := PriorityQueue.from([7])
-    var last: Item? := null
-    var none_yet: i64? := null
+    var last: ?Item := null
+    var none_yet: ?i64 := null
     var news: Channel[i64] := Channel[i64].new(4)
 
     receive do

@@ -29,7 +29,7 @@ func main() -> !void do
         println(Heap(0).ask(.Add)? - stored)
     else if args() == ["flood"] do
         for _ in 0..<500 do Heap(1).send(.Fill) end
-    else do
+    else
         for number in 0..<50 do Heap(number).ask(.Add)? end
     end
 end

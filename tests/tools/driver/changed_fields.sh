@@ -23,10 +23,10 @@ grain Cart implements Msg do
     end
 end
 grain Shelf implements Msg do
-    var items = [Item { name: "cup" }]
+    var items := [Item { name: "cup" }]
     var by_name: HashMap[String, Item]
-    var state = State.Ordered { by: "ann" }
-    var settings = Item { name: "shop" }
+    var state := State.Ordered { by: "ann" }
+    var settings := Item { name: "shop" }
     receive do | _ => by_name["a"] = Item { name: "pot" } end
 end
 grain Wrong implements Msg do
@@ -39,9 +39,9 @@ grain Purse implements Msg do
 end
 grain Score(player: String) implements Msg do
     var coins: i64
-    var label = "gold"
-    var same: i32 = 7
-    var big = ["a"]
+    var label := "gold"
+    var same: i32 := 7
+    var big := ["a"]
     receive do | _ => coins += 21 end
 end
 func main() -> !void do
@@ -75,7 +75,7 @@ end
 grain Shelf implements Msg do
     var items: [Item]
     var by_name: HashMap[String, Item]
-    var state = State.Free
+    var state := State.Free
     var settings: Settings
     receive do | _ => println(items, "\n", by_name, "\n", state, "\n", settings) end
 end
@@ -93,8 +93,8 @@ grain Score(player: String) implements Msg do
     var points: i64
     var label: ?String
     var same: i64
-    var big: i64 = 5
-    var fresh = 3
+    var big: i64 := 5
+    var fresh := 3
     migrate from 1 to 2 do
         points = old.coins * 2
         points += 100 when old.has("bonus")

@@ -26,7 +26,7 @@ message CartMsg {
 @persist(.turn)
 grain Cart(customer: String) implements CartMsg do
     /// The price so far.
-    var total: i64 = 0
+    var total: i64 := 0
 
     receive do
         /// Ignores counts below one.
@@ -51,10 +51,10 @@ pub struct Item {
     price: i64,
 }
 
-impl Item do
+impl Item {
     /// Returns whether it costs nothing.
     func is_free(self) -> bool do self.price == 0 end
-end
+}
 
 pub func price_of(
     item: Item,  // a remark

@@ -39,17 +39,17 @@ end
 
 func main() -> !void do
     cluster.ready()  // Most modes never reach `cluster.run()`.
-    match args()[0] {
-        "arm" => do
+    match args()[0] do
+        | "arm" => do
             Job().ask(.Arm)?
             Stateless().ask(.Arm)?
             exit(0)
-        end,
-        "interrupt" => cluster.run(),
-        _ => do
+        end
+        | "interrupt" => cluster.run()
+        | _ => do
             println([fired.recv()?, fired.recv()?].sorted(), " ", Job().ask(.Done)?)
-        end,
-    }
+        end
+    end
 end
 TEXT
 

@@ -28,20 +28,20 @@ end
 
 func main() -> !void do
     cluster.ready()  // Most modes never reach `cluster.run()`.
-    match args()[0] {
-        "check" => do
+    match args()[0] do
+        | "check" => do
             for cron in fs.read("expressions")?.lines() do
                 if let Err(e) = time.next_cron(now(), cron) do println(e.message()) end
             end
-        end,
-        "arm" => Job().ask(.Arm { cron: args()[1], zone: args()[2] })?,
-        "touch" => Job().ask(.Touch)?,
-        "interrupt" => do
+        end
+        | "arm" => Job().ask(.Arm { cron: args()[1], zone: args()[2] })?
+        | "touch" => Job().ask(.Touch)?
+        | "interrupt" => do
             Job().send(.Touch)
             cluster.run()
-        end,
-        _ => println(events.recv()?),
-    }
+        end
+        | _ => println(events.recv()?)
+    end
 end
 TEXT
 

@@ -28,7 +28,7 @@ message VaultMsg {
 
 let fills = metrics.counter("vault_fills_total", "Fills.", labels: ["area", "word"])
 
-func bump(count: &mut i64, before: func()) do
+func bump(count: &mut i64, before: fn()) do
     before()
     count += 1
 end
@@ -105,7 +105,7 @@ end
 
 test "compares a struct" do
     let login = Login { user: "ann", password: "hunter2" }
-    var other = login
+    var other := login
     other.user = "bob"
     assert(login == other)
 end

@@ -11,7 +11,7 @@ struct Plain { name: String, text: String }
 message JobMsg { Replace(Reply[String]) }
 @name("shop.Job")
 grain Job(tags: [String]) implements JobMsg do
-    var last = Plain { name: "none", text: "" }
+    var last := Plain { name: "none", text: "" }
     receive do
         | Replace(reply) => do
             reply.send(last.name)
@@ -39,7 +39,7 @@ grain Job(tags: [String]) implements JobMsg do
     end
 end
 func describe(e: ?Error) -> String do
-    match e { Some(Card.Declined { code, pin }) => $"{code} {pin}", _ => $"{e}" }
+    match e do | Some(Card.Declined { code, pin }) => $"{code} {pin}", | _ => $"{e}" end
 end
 func main() -> !void do
     let job = Job(["b", "a"])

@@ -25,7 +25,7 @@ end
 @revision(3) // new
 grain Migrated implements Msg do
     var history: [Entry]
-    var count = 0
+    var count := 0
     migrate from 1 to 2 do count = 1 end // new
     migrate from 2 to 3 do let all: [Step] = old.history; history = all.map(|s| s.note) end // new
     receive do | Add(reply) => do history.push(entry()); reply.send($"{history}") end end
@@ -48,13 +48,13 @@ grain Keeper implements Msg do
     receive do
         | Fetch(reply) => do failure = Problem.Bad { entry: entry() }; reply.send(entry()) end
         | Add(reply) => match failure do
-            Some(Problem.Bad { entry: _ }) => reply.send("read")
-            _ => reply.send("unknown")
+            | Some(Problem.Bad { entry: _ }) => reply.send("read")
+            | _ => reply.send("unknown")
         end
     end
 end
 grain Sender implements Msg do
-    var outcome = "waiting"
+    var outcome := "waiting"
     receive do
         | Take { entry: _ } => do
             sleep(1.hours) // old
@@ -78,17 +78,17 @@ grain Roamer implements Msg do
 end
 func main() -> !void do
     match args()[0] do
-        "misread" => println(Misread().ask(.Add)?)
-        "migrated" => println(Migrated().ask(.Add)?)
-        "keyed" => println(Ledger().ask(.Add, key: "one")?.len)
-        "ledger" => println(Ledger().ask(.Add)?)
-        "generic" => println(Cell[Deep]().ask(.Add)?)
-        "reply" => println(Keeper().ask(.Fetch, key: "one")?)
-        "error" => println(Keeper().ask(.Add)?)
-        "post" => println(Sender().ask(.Fetch)?)
-        "host" => do println(Roamer().ask(.Add)?); cluster.run() end
-        "take" => do cluster.migrate(Roamer(), cluster.here())?; println(Roamer().ask(.Add)?) end
-        _ => do
+        | "misread" => println(Misread().ask(.Add)?)
+        | "migrated" => println(Migrated().ask(.Add)?)
+        | "keyed" => println(Ledger().ask(.Add, key: "one")?.len)
+        | "ledger" => println(Ledger().ask(.Add)?)
+        | "generic" => println(Cell[Deep]().ask(.Add)?)
+        | "reply" => println(Keeper().ask(.Fetch, key: "one")?)
+        | "error" => println(Keeper().ask(.Add)?)
+        | "post" => println(Sender().ask(.Fetch)?)
+        | "host" => do println(Roamer().ask(.Add)?); cluster.run() end
+        | "take" => do cluster.migrate(Roamer(), cluster.here())?; println(Roamer().ask(.Add)?) end
+        | _ => do
             Sender().ask(.Add)?
             cluster.idle()
             println(Sender().ask(.Add)?)

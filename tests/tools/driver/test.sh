@@ -36,9 +36,9 @@ test "both sides" do
     let words = ["a", "b"]
     assert(words.len + 1 == 2)
 end
-spec "an error escapes" {
+test "an error escapes" do
     assert(divide(1, 0)? == 1)
-}
+end
 test "out of bounds" do
     println([1][3])
 end

@@ -23,7 +23,7 @@ func check(zone: String, jump: i64, before: i64, after: i64) -> !bool do
 end
 
 func main() -> !void do
-    var count = 0
+    var count := 0
     for line in fs.read("jumps")?.lines() do
         let words = line.split(" ")
         let numbers = [1, 2, 3].map(|i| words[i].to_int() ?? 0)

@@ -33,14 +33,14 @@ grain Cart(change: String) implements Msg do
         end // new
         if what == "change" do
             match change do
-                "raise" => raise(&mut shelf.fixed)
-                "push" => shelf.items.push(item(3, 0))
-                "toggle" => chosen = if chosen == null do item(4, 0) else null end
-                "renew" => renew(&mut shelf.renewed)
-                "replace" => chosen = item(9, 0)
-                "refill" => shelf.items = [item(9, 0)]
-                "move" => by_key[9] = shelf.items.remove(0)
-                _ => do let one = by_key[5]; by_key[5] = by_key[6]; by_key[6] = one end
+                | "raise" => raise(&mut shelf.fixed)
+                | "push" => shelf.items.push(item(3, 0))
+                | "toggle" => chosen = if chosen == null do item(4, 0) else null end
+                | "renew" => renew(&mut shelf.renewed)
+                | "replace" => chosen = item(9, 0)
+                | "refill" => shelf.items = [item(9, 0)]
+                | "move" => by_key[9] = shelf.items.remove(0)
+                | _ => do let one = by_key[5]; by_key[5] = by_key[6]; by_key[6] = one end
             end
         end
         reply.send($"{shelf.fixed} {shelf.renewed} {shelf.items} {chosen} {by_key} {set.len}")
@@ -75,10 +75,10 @@ end // old
 func main() do
     for name in args()[1..] do
         let target = match name do
-            "lazy" => Lazy()
-            "purse" => Purse("sesame")
-            "note" => Note[i64](Purse("sesame")) // old
-            _ => Cart(name)
+            | "lazy" => Lazy()
+            | "purse" => Purse("sesame")
+            | "note" => Note[i64](Purse("sesame")) // old
+            | _ => Cart(name)
         end
         println(target.ask(.Do { what: args()[0] }) ?? "refused")
     end

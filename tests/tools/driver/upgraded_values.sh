@@ -13,8 +13,8 @@ struct Item {
     id: String = uuid.v4(), // new
 }
 grain Added implements RowMsg do
-    var count = 0
-    var id = uuid.v4() // new
+    var count := 0
+    var id := uuid.v4() // new
     receive do
         | Touch => count += 1
         | Show(reply) => reply.send(id) // new
@@ -29,8 +29,8 @@ grain Nested implements RowMsg do
 end
 @revision(2) // new
 grain Migrated implements RowMsg do
-    var count = 0
-    var id = ""
+    var count := 0
+    var id := ""
     migrate from 1 to 2 do id = uuid.v4() end // new
     receive do
         | Touch => count += 1
@@ -39,8 +39,8 @@ grain Migrated implements RowMsg do
 end
 @revision(2) // new
 grain Constant implements RowMsg do
-    var count = 0
-    var id = "none" // new
+    var count := 0
+    var id := "none" // new
     migrate from 1 to 2 do count = 2 * old.count end // new
     receive do
         | Touch => count += 1

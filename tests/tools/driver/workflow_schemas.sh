@@ -114,7 +114,7 @@ safe 'charge 2: is a new step' \
 release <<'END'
 const FEE = 1
 struct Price { cents: i64 = 3 }
-impl Display for Price do func to_string(self) -> String do $"{self.cents} cents" end end
+impl Display for Price { func to_string(self) -> String do $"{self.cents} cents" end }
 func rounded(n: i64) -> i64 do if n < 10 do n else rounded(n / 10) * 10 end end
 func doubled[T](value: T) -> [T] do [value, value] end
 message LedgerMsg { Note { text: String } }
@@ -189,7 +189,7 @@ enum Colour { Red }
 struct Job { level: Level, colour: Colour }
 struct Row { size: i64 }
 struct Tagged[T] { value: T }
-impl[T] Display for Tagged[T] do func to_string(self) -> String do "tag" end end
+impl[T] Display for Tagged[T] { func to_string(self) -> String do "tag" end }
 func tagged[T](value: T) -> String do $"{Tagged { value: value }}" end
 func attempt() -> !void do
     errdefer println("undo")
@@ -232,8 +232,8 @@ struct Fee { cents: i64 = 10 }
 struct Tariff { net: i64, tax: i64 }
 impl Ord for Tariff {}
 struct Key { a: i64 }
-impl Eq for Key do func eq(self, other: Key) -> bool do self.a % 30 == other.a % 30 end end
-impl Hash for Key do func hash(self) -> i64 do 1 end end
+impl Eq for Key { func eq(self, other: Key) -> bool do self.a % 30 == other.a % 30 end }
+impl Hash for Key { func hash(self) -> i64 do 1 end }
 grain Order(id: String) implements Workflow[i64, i64] do
     var fee: Fee
     var bonus := 0

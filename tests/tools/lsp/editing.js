@@ -436,10 +436,10 @@ editorTest("a grain keeps its stored name, and a child its id", team, async (edi
 
 const moves = {
     [account]: "",
-    [main]: `union Move { Up { by: i64 }, Down { by: i64 } }
+    [main]: `enum Move { Up { by: i64 }, Down { by: i64 } }
 func size(move: Move) -> i64 do
     match move do
-        Up { by } | Down { by } => by
+        | Up { by } | Down { by } => by
     end
 end
 `,
@@ -469,7 +469,7 @@ impl Door { func knock(self) do println(self.id) end }
 struct Book { id: i64 }
 impl Book { func close(self) do println(self.id) end }
 func main() do
-    using door := Door { id: 1 } do door.knock() end
+    using door = Door { id: 1 } do door.knock() end
 end
 `,
 };

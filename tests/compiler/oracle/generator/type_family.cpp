@@ -7,14 +7,14 @@ namespace janus::oracle {
 namespace {
 
 /// The trait is in one module, and these implementations for built-in types are in another.
-constexpr char const* scalar_counters = R"(impl Counter for i64 do
+constexpr char const* scalar_counters = R"(impl Counter for i64 {
     func bump(self, by: i64) do self = self % 1000 + by % 50 end
     func total(self) -> i64 do self % 1000 end
-end
-impl Counter for String do
+}
+impl Counter for String {
     func bump(self, by: i64) do self += (by % 10).to_string() end
     func total(self) -> i64 do self.len end
-end)";
+})";
 
 constexpr char const* record_counter = R"(impl Counter for @ do
     func bump(self, by: i64) do self.f0 = ((self.f0 % 50) as i64 + by % 7 + 57) as @ end
