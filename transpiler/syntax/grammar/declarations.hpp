@@ -144,8 +144,7 @@ struct struct_member : seq<not_at<arms_end>,
 
 struct struct_declaration
     : node<K::structure, tok<T::keyword_struct>, need<expect_name, name>, star<tok<T::dot>, name>,
-           opt<generics>,
-           sor<body<seq<nl, star<struct_member>>>, need<expect_body, at<terminator>>>> {};
+           opt<generics>, need<expect_body, body<seq<nl, star<struct_member>>>>> {};
 
 struct positional_field : node<K::field, star<annotation>, type> {};
 struct tuple_payload

@@ -35,21 +35,15 @@ bool begins_block(T kind)
     }
 }
 
-/// Returns whether the word is followed by a block when it is the first on its line.
+/// Returns whether the word is followed by `do` when it is the first on its line.
 bool line_begins_block(T kind)
 {
     switch (kind) {
     case T::keyword_func:
     case T::keyword_fn:
-    case T::keyword_struct:
-    case T::keyword_enum:
-    case T::keyword_trait:
-    case T::keyword_impl:
     case T::word_actor:
     case T::word_grain:
     case T::word_supervisor:
-    case T::word_message:
-    case T::word_error:
     case T::word_test:
     case T::word_receive:
     case T::word_loop:
