@@ -90,6 +90,7 @@ function(janus_precompile_for_generated target header)
   target_precompile_headers("${target}" PRIVATE
     "$<$<COMPILE_LANGUAGE:CXX>:<janus/${header}$<ANGLE-R>>")
   # g++ 12 silently optimises a file with the options of its precompiled header.
+  # See tests/upstream/gcc_takes_its_options_from_a_precompiled_header.sh.
   janus_set_generated_options(
     "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.cxx")
 endfunction()

@@ -108,7 +108,9 @@ class Server:
         query = "SELECT sync_state FROM pg_stat_replication"
         wait_until(lambda: self.sql(query) == state, "the standby replicates")
         if is_synchronous:
-            self.sql("CHECKPOINT")  # commits wait only once the checkpointer has read the setting
+            # Commits wait only once the checkpointer has read the setting. See
+            # tests/upstream/postgresql_reports_a_synchronous_standby_before_commits_wait.sh.
+            self.sql("CHECKPOINT")
 
 
 def remove_shared_memory(folder):

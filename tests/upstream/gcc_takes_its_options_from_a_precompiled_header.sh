@@ -28,6 +28,7 @@ TEXT
 calls_left() {
     local options
     for options in -O2 -O3 "-O2 --param=max-inline-insns-auto=70"; do
+        # shellcheck disable=SC2086 # the last value holds two options
         usr/bin/g++-12 $options -Winvalid-pch -Werror -include note.hpp -S notes.cpp
         grep -c 'call.*ten' notes.s || true
     done | xargs

@@ -17,7 +17,8 @@ if ((EUID == 0)); then
 fi
 pg() { "${as_user[@]}" "$work/pg/bin/$1" "${@:2}"; }
 start() { pg pg_ctl start --silent -D "$1" -l "$1.log" -o "-h '' -k $work -p $2"; }
-trap 'for name in old new; do pg pg_ctl stop --silent -D $name || true; done; rm -rf "$work"' EXIT
+stop() { pg pg_ctl stop --silent -D "$1" || true; }
+trap 'stop old; stop new; rm -rf "$work"' EXIT
 
 pg initdb --no-sync --no-locale -A trust -U ann -c wal_level=logical old >/dev/null
 start old 5432

@@ -608,6 +608,7 @@ std::string pointer_text(cpp::ImplMethod const& method)
                          fmt::format("> {}{{&{}}};", signature.name, method.target), 4);
     }
     // The pointer is not constexpr, because g++ 16 then warns about a lambda that calls it.
+    // See tests/upstream/gcc_16_warns_that_a_plain_lambda_is_not_constexpr.sh.
     return head + "    " +
            list_text(fmt::format("static inline {} (*const {})(", signature.result, signature.name),
                      types, fmt::format(") = &{};", method.target), 4);

@@ -20,6 +20,7 @@ copy_extensions = copy
 x509_extensions = identifiers
 policy = policy
 # Both authorities have the same name. OpenSSL 4 no longer adds these extensions by itself.
+# See tests/upstream/openssl_4_ca_adds_no_key_identifiers.sh.
 [identifiers]
 subjectKeyIdentifier = hash
 authorityKeyIdentifier = keyid

@@ -376,6 +376,7 @@ void Statements::assign(Stmt& statement)
         return compound_assign(made, target);
     }
     // C++ evaluates the right side first, but g++ does not if that is a struct built in braces.
+    // See tests/upstream/gcc_assigns_braced_struct_left_first.sh.
     bool const is_call =
         made.value->kind == ExprKind::call || made.value->kind == ExprKind::interpolation;
     Disturbance const disturbed =

@@ -494,6 +494,7 @@ void ValueReader::read_actor(std::string_view body, void* value, WireType const&
     }
     ActorName name;
     // Calling `wire_type<ActorName>.show` in a lambda gets a false warning from g++ 16.
+    // See tests/upstream/gcc_16_warns_that_a_plain_lambda_is_not_constexpr.sh.
     read_record({body}, [&] { show_parts<ActorName>(&name, *this); });
     if (failed()) {
         return;

@@ -49,6 +49,7 @@ public:
     // Changes a setting of the server. Commits wait for newly named standbys only once the
     // checkpointer has read the setting. A new session proves that the server has signalled all of
     // its processes, and the checkpointer handles that signal before it takes a checkpoint.
+    // See tests/upstream/postgresql_reports_a_synchronous_standby_before_commits_wait.sh.
     void reload(std::string const& name, std::string const& value)
     {
         sql("ALTER SYSTEM SET " + name + " = '" + value + "'");

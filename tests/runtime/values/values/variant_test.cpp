@@ -12,8 +12,8 @@ using janus::Option;
 using janus::Variant;
 
 // A program built with clang may call a runtime built with g++, so both compilers must pass these
-// types in the same registers. See findings/gcc_and_clang_pass_a_constrained_type_differently.sh
-// for a case in which g++ 12.2 did not.
+// types in the same registers. For a case in which g++ 12.2 does not, see
+// tests/upstream/gcc_and_clang_pass_a_constrained_type_differently.sh.
 static_assert(std::is_trivially_copyable_v<Variant<int, double>>);
 static_assert(std::is_trivially_copyable_v<Option<long>>);
 static_assert(!std::is_trivially_copyable_v<Variant<int, janus::String>>);

@@ -406,6 +406,8 @@ std::string column_json(ColumnValue const& value)
     return std::visit(format, value);
 }
 
+// A float is indexed by its bits, because versions of SQLite parse some numbers differently.
+// See tests/upstream/sqlite_3_45_parses_a_double_differently.sh.
 std::string indexed_json(ColumnValue const& value)
 {
     if (auto const* const real = std::get_if<double>(&value)) {

@@ -153,7 +153,8 @@ void DatabaseWatch::queue_removal(Pipeline& server)
 }
 
 // A standby can inherit a recovery target with the files of its primary, but a standby has also
-// received a part of the log by streaming.
+// received a part of the log by streaming. A target also stays set after a move to another server;
+// see tests/upstream/pg_createsubscriber_leaves_a_recovery_target.sh.
 bool is_recovered_to_target(Pipeline& server)
 try {
     server.queue(R"(

@@ -59,7 +59,7 @@ std::string eight_powers_of_two(int first, int step)
 
 // The text must equal that of `sql_time_text`, and `strftime` has only milliseconds. `datetime`
 // gets the same day of the years 2001 to 2400, because some versions of SQLite miscount an earlier
-// one.
+// one. See tests/upstream/sqlite_3_40_has_a_leap_day_in_the_year_300.sh.
 std::string time_text(std::string const& microseconds)
 {
     constexpr std::int64_t seconds_of_400_years = 146'097LL * 86'400;

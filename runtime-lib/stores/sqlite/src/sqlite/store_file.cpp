@@ -277,7 +277,7 @@ void StoreFile::prepare(std::string const& path, Mode mode)
 
 // Two connections that switch to WAL mode at the same time would deadlock, so SQLite refuses one of
 // them without waiting. An empty transaction does wait for the other connection, and the switch is
-// then retried.
+// then retried. See tests/upstream/sqlite_wal_switch_does_not_wait.sh.
 void StoreFile::use_write_ahead_log()
 {
     constexpr int attempts = 100;

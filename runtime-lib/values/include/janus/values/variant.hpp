@@ -79,6 +79,7 @@ public:
 
     // Each special member has both forms, because g++ 12 considers a member without a counterpart
     // even if its constraint is false.
+    // See tests/upstream/gcc_and_clang_pass_a_constrained_type_differently.sh.
     Variant(Variant const&) requires is_trivial = default;
     Variant(Variant&&) requires is_trivial = default;
     Variant& operator=(Variant const&) requires is_trivial = default;

@@ -15,6 +15,7 @@ namespace janus::detail {
 struct OwnAwaiter {};
 
 // g++ 12 copies an awaiter that `await_transform` returns by reference, so it gets this instead.
+// See tests/upstream/gcc_12_copies_the_awaiter_from_await_transform.sh.
 template <class A> struct AwaiterRef {
     A& awaiter;
 

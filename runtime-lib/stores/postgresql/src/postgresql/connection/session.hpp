@@ -55,6 +55,7 @@ struct ServerAccess {
     static ServerAccess probe(Pipeline& server, bool has_seen_timeline);
     /// Returns `is_synchronous_sql` for the end of a transaction, and a statement that yields after
     /// the commit whether a standby has received it. The server shows the setting before it waits.
+    /// See tests/upstream/postgresql_reports_a_synchronous_standby_before_commits_wait.sh.
     std::string synchronous_sql() const;
     std::string was_replicated_sql() const;
     /// Returns a line for each missing internal, which names the guarantee that depends on it.

@@ -322,6 +322,7 @@ void Batch::queue_blind_claims(FormerOwners const& former, Group const& claims)
 
 // With buckets and no dead owner, the statement would change nothing. An empty array also lets the
 // planner walk any partial index.
+// See tests/upstream/postgresql_takes_a_partial_index_for_an_empty_array.sh.
 void Batch::queue_loads(Group const& loads)
 {
     if (!loads.empty() && !(tables_.has_buckets() && dead_owners_.empty())) {

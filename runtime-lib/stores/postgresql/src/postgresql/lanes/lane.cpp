@@ -433,6 +433,7 @@ void Lane::check_watch()
 
 // A commit whose session has ended while it waited for the standbys is visible, although a failover
 // would lose it. Its grain may ask about it on any lane.
+// See tests/upstream/postgresql_shows_a_commit_that_no_standby_has.sh.
 void Lane::settle_doubts()
 {
     std::set<std::uint64_t> const numbers = server_->sessions_in_doubt();
