@@ -22,7 +22,7 @@ struct Order@ {
 
 impl Order@ {
     func total(self) -> i64 do
-        var sum = 0
+        var sum := 0
         for price in self.lines do
             sum += price
         end
@@ -50,10 +50,10 @@ func describe_order@(order: Order@) -> String do
         return "rejected: " ++ e.name()
     end
     let size = match total do
-        0 => "nothing"
-        1..99 => "small"
-        n when n % 2 == 0 => "even"
-        _ => "odd"
+        | 0 => "nothing"
+        | 1..99 => "small"
+        | n when n % 2 == 0 => "even"
+        | _ => "odd"
     end
     return order.label(size)
 end
@@ -68,15 +68,15 @@ enum Shape@ {
 }
 
 func area@(shape: Shape@) -> i64 do
-    match shape {
-        .Circle { radius } => radius * radius * 3,
-        .Rectangle { width, height } => width * height,
-        .Empty => 0,
-    }
+    match shape do
+        | .Circle { radius } => radius * radius * 3
+        | .Rectangle { width, height } => width * height
+        | .Empty => 0
+    end
 end
 
 func largest@(shapes: [Shape@]) -> ?i64 do
-    var best: ?i64 = null
+    var best: ?i64 := null
     for shape in shapes do
         let size = area@(shape)
         if let Some(known) = best do
@@ -92,7 +92,7 @@ end
 
 /// Counts how often each size occurs.
 func histogram@(shapes: [Shape@]) -> HashMap[i64, i64] do
-    var counts: HashMap[i64, i64] = HashMap.new()
+    var counts: HashMap[i64, i64] := HashMap.new()
     for shape in shapes do
         let size = area@(shape)
         counts.set(size, (counts.get(size) ?? 0) + 1)
@@ -101,12 +101,12 @@ func histogram@(shapes: [Shape@]) -> HashMap[i64, i64] do
 end
 
 func grow@(shapes: [Shape@], factor: i64) -> [Shape@] do
-    let grown = shapes.map(|shape| match shape {
-        Shape@.Circle { radius } => Shape@.Circle { radius: radius * factor },
-        Shape@.Rectangle { width, height } =>
-            Shape@.Rectangle { width: width * factor, height: height },
-        Shape@.Empty => Shape@.Empty,
-    })
+    let grown = shapes.map(|shape| match shape do
+        | Shape@.Circle { radius } => Shape@.Circle { radius: radius * factor }
+        | Shape@.Rectangle { width, height } =>
+            Shape@.Rectangle { width: width * factor, height: height }
+        | Shape@.Empty => Shape@.Empty
+    end)
     return grown.filter(|shape| area@(shape) > 0)
 end
 )";
@@ -174,8 +174,8 @@ func clamp@(value: i64, bounds: Range@) -> i64 do
 end
 
 func digits@(number: i64) -> [i64] do
-    var rest = number
-    var found: [i64] = []
+    var rest := number
+    var found: [i64] := []
     while rest > 0 do
         found.push(rest % 10)
         rest = rest / 10
@@ -185,7 +185,7 @@ func digits@(number: i64) -> [i64] do
 end
 
 func checksum@(text: String, seed: i32) -> i32 do
-    var sum: i32 = seed
+    var sum: i32 := seed
     for i in 0..<text.len do
         let byte = text[i] as i32
         sum = (sum * 31 + byte) % 65521
@@ -199,7 +199,7 @@ end
 func report@(numbers: [i64]) -> String do
     let bounds = Range@ { low: 0, high: 100 }
     let total = numbers.map(|n| clamp@(n, bounds)).fold(0, |sum, n| sum + n)
-    var parts: [String] = []
+    var parts: [String] := []
     for (index, number) in numbers.enumerate() do
         parts.push($"{index}={number:04}")
     end

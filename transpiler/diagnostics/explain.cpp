@@ -332,7 +332,7 @@ constexpr Explanation explanations[] = {
      "also take an `Allocator` or a pointer to one of these types, and return an error union.",
      ""},
     {Code::S5001,
-     "A `match` must cover every value. Add an arm for each missing case, or `_ => ...` for\n"
+     "A `match` must cover every value. Add an arm for each missing case, or `| _ => ...` for\n"
      "the rest.",
      "enum Color { Red, Green }\n"
      "func name(color: Color) -> String do\n"
@@ -488,8 +488,8 @@ constexpr Explanation explanations[] = {
      "enum Light { red, green }\n"
      "func main() do\n"
      "    match Light.red do\n"
-     "        red => println(\"stop\")\n"
-     "        gren => println(\"go\")\n"
+     "        | red => println(\"stop\")\n"
+     "        | gren => println(\"go\")\n"
      "    end\n"
      "end\n"},
     {Code::W0014,

@@ -63,7 +63,8 @@ constexpr auto guesses = std::to_array<Guess>({
     {"`=>`", {any, T::keyword_if, any}, "a guard begins with `when`", "when"},
     {"a pattern", {T::bar, T::keyword_else, any}, "the pattern for any value is `_`", "_"},
     {"`}`", {T::identifier, T::equal, any}, "write `field: value`", ":"},
-    {"", {any, T::dot, T::brace_open}, "write `{ field: value }`, without the dot"},
+    {"a", {any, T::dot, T::brace_open}, "write `{ field: value }`, without the dot"},
+    {"`,`", {any, T::dot, T::brace_open}, "write `{ field: value }`, without the dot"},
     {"`}`",
      {T::brace_open, T::dot, any},
      "write an annotation as `@name`; the only pragma is `{.profile: core.}`"},
@@ -493,6 +494,9 @@ private:
         }
         if (kind(at_) == T::comma && kind(line()) == T::keyword_return) {
             return several_results();
+        }
+        if (text(at_ - 1, at_ - 1) == "new") {
+            return not_janus(at_ - 1, at_ - 1, "write `Name { field: value }`, or `Name.new()`");
         }
         if (text(at_ - 1, at_ - 1) == "chan") {
             return not_janus(at_ - 1, at_ - 1, "write `Channel[i64].new()`");

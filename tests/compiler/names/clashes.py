@@ -50,7 +50,7 @@ DECLARATIONS = {
     "settings_type": "@settings struct $ { qfield#: i64 = qone() }",
     "unique": "type $ = unique i64",
     "trait": "trait $ { func qmethod#(self, qa: i64) -> i64 }",
-    "actor": "actor $(qa: i64) implements QMessage do var qn: i64 = qone(); "
+    "actor": "actor $(qa: i64) implements QMessage do var qn: i64 := qone(); "
              "on_start do qn = 2 end; receive do | QPing($) => qn = 1 end end",
     "supervisor": "supervisor $(qa: i64) do max_restarts: qa; child QChild end",
 }

@@ -16,7 +16,7 @@ namespace {
 std::string format(std::string const& text)
 {
     ParsedText const parsed(text);
-    return janus::syntax::format(parsed.file, parsed.module).value_or(text);
+    return janus::syntax::format(parsed.file, parsed.module).value();
 }
 
 std::vector<std::string> comments(ParsedText const& parsed)
@@ -137,9 +137,9 @@ TEST_CASE("an annotation is not the operand of what follows it", "[formatter]")
 TEST_CASE("the brace of a literal before an else closes no branch", "[formatter]")
 {
     std::string const text = "func main() do\n"
-                             "    foo(|i| if i < 3 do fail Oops.Bad { at: i } else do 2 end)\n"
+                             "    foo(|i| if i < 3 do fail Oops.Bad { at: i } else 2 end)\n"
                              "    let a: ??i64 = null\n"
-                             "    if a == null { println(1) } else { println(2) }\n"
+                             "    if a == null do println(1) else println(2) end\n"
                              "    println(3)\n"
                              "end\n";
     CHECK(format(text) == text);
@@ -151,11 +151,11 @@ TEST_CASE("chains with blocks and comments, and an arm behind its match", "[form
                              "    xs\n"
                              "        .map(|x| x + 1)\n"
                              "        // those that are left\n"
-                             "        .each do |w|\n"
+                             "        .each(|w| do\n"
                              "            println(w)\n"
-                             "        end\n"
-                             "    match x { | 1 | 2 -> 3\n"
-                             "        | _ -> 4 }\n"
+                             "        end)\n"
+                             "    match x do | 1 | 2 => 3\n"
+                             "        | _ => 4 end\n"
                              "end\n";
     CHECK(format(text) == text);
 }

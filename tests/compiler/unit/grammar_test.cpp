@@ -49,6 +49,7 @@ struct analyze_traits<Name, grammar::value_or_type>
     : analyze_sor_traits<grammar::expression, grammar::type> {};
 template <class Name>
 struct analyze_traits<Name, grammar::option_without_colon> : analyze_any_traits<> {};
+template <class Name> struct analyze_traits<Name, grammar::else_word> : analyze_any_traits<> {};
 template <class Name>
 struct analyze_traits<Name, grammar::foreign_statement> : analyze_any_traits<> {};
 template <class Name>

@@ -107,7 +107,7 @@ TEST_CASE("an arm that falls into an inner match is found", "[layout]")
     CHECK(layout_problems(R"(actor A do
     receive do
         | Go(n) => match n do
-            0 => stop()
+            | 0 => stop()
         | other => skip()
     end
 end)") == Problems{"5:9 P0030"});
@@ -138,7 +138,7 @@ TEST_CASE("a block that is closed too early is found", "[layout]")
     end
     y())") == Problems{"4:5 P0030"});
     CHECK(layout_problems(R"(func f() do
-    if a { x() }
+    if a do x() end
         y()
 end)") == Problems{"3:9 P0030"});
 }
@@ -172,7 +172,7 @@ TEST_CASE("unusual layouts that suggest no other blocks are accepted", "[layout]
                  "func f() do\n    if a and\n           b do\n        x()\n    end\nend",
                  "g(1,\n  2, |x| do\n    h(x)\nend)",
                  "let n = if a do\n            1\n        else\n            2\n        end",
-                 "let n = match a do\n    100 => do 1 end\n      5 => do 2 end\nend",
+                 "let n = match a do\n    | 100 => do 1 end\n      | 5 => do 2 end\nend",
                  // A tab that stands for eight columns.
                  "func f() do\n    if a do\n\tx()\n        y()\n\tz()\n    end\nend",
                  // `after` aligned with its `receive`.
@@ -186,8 +186,8 @@ TEST_CASE("no token at the end of a line swallows the next statement", "[layout]
 {
     for (std::string const& token : all_token_texts()) {
         for (char const* const start :
-             {"", "a()", "a ", "let a ", "var a = b ", "return a ", "fail a ", "a = |x| x ",
-              "a catch |e| b ", "defer a ", "print a ", "spawn A ", "a() when b ", "a(); b "}) {
+             {"", "a()", "a ", "let a ", "var a := b ", "return a ", "fail a ", "a = |x| x ",
+              "a catch |e| b ", "defer a ", "requires a ", "spawn A ", "a() when b ", "a(); b "}) {
             CAPTURE(start, token);
             CHECK_FALSE(joins_silently(start + token, "next()"));
         }

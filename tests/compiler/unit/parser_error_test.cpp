@@ -16,7 +16,7 @@ struct Mistake {
 
 auto const mistakes = std::vector<Mistake>{
     {"let = 5\n", "1:5 P0004", "expected a name, found `=`"},
-    {"let x 5\n", "1:7 P0006", "`=` or `:=`"},
+    {"let x 5\n", "1:7 P0006", "expected `=`"},
     {"let x =\nlet y = 1\n", "1:8 P0002", "found the end of the line"},
     {"let x =", "1:8 P0013", "the end of the file"},
     {"let x: = 5\n", "1:8 P0005", "expected a type"},
@@ -26,14 +26,13 @@ auto const mistakes = std::vector<Mistake>{
     {"message M { A, B\nfunc f() do end\n", "1:11 P0008", "`{` is never closed"},
     {"func f() do\n  x\n", "1:10 P0008", "`do` is never closed"},
     {"func f() do\n  if a do\n    b\nend\n", "2:8 P0008", "`do` is never closed"},
-    {"func f() do\n  if a {\n    b\nend\n", "2:8 P0008", "`{` is never closed"},
     {"f(1 2)\n", "1:5 P0001", "expected `,` or `)`, found `2`"},
     {"f(1 + )\n", "1:7 P0002", "an expression"},
-    {"if a b\n", "1:6 P0006", "`do`, `then` or `{`"},
+    {"if a b\n", "1:6 P0006", "`do` after the condition"},
     {"while do x end\n", "1:7 P0002", "an expression"},
     {"for x on xs do y end\n", "1:7 P0006", "found `on`"},
-    {"match x do\n  1 2\n  _ => 3\nend\n", "2:5 P0006", "expected `=>`, found `2`"},
-    {"match x do\n  1 =>\n  _ => 3\nend\n", "2:7 P0002", "the body of this arm"},
+    {"match x do\n  | 1 2\n  | _ => 3\nend\n", "2:7 P0006", "expected `=>`, found `2`"},
+    {"match x do\n  | 1 =>\n  | _ => 3\nend\n", "2:9 P0002", "the body of this arm"},
     {"x = 1 y\n", "1:7 P0001", "the end of the statement"},
     {")\n", "1:1 P0001", "closes nothing that is open here"},
     {"end\n", "1:1 P0001", "`end` closes nothing"},
@@ -46,13 +45,12 @@ auto const mistakes = std::vector<Mistake>{
     {"func f()\nlet x = 1\n", "1:6 P0015", "function `f` has no body"},
     {"func f()\n  return 1\nend\n", "1:9 P0015", "the body of the function"},
     {"if a > 3\n  x\nend\n", "1:9 P0006", "after the condition"},
-    {"while a\n  x\nend\n", "1:8 P0006", "`do` or `{`"},
+    {"while a\n  x\nend\n", "1:8 P0006", "expected `do`"},
     {"a == b == c\n", "1:8 P0012", "cannot be chained"},
     {"a < b > c\n", "1:7 P0012", "cannot be chained"},
     {"let x = 1 when y\n", "1:11 P0012", "cannot have a postfix guard"},
     {"f() when a when b\n", "1:12 P0012", "one postfix guard"},
     {"if a do b end when c\n", "1:15 P0012", "a block cannot have a postfix guard"},
-    {"if a return b\n", "1:4 P0006", "needs parentheses"},
     {"f() = 3\n", "1:1 P0014", "cannot be assigned to"},
     {"1 += 3\n", "1:1 P0014", "cannot be assigned to"},
     {"pub x = 1\n", "1:1 P0010", "can only precede a declaration"},
@@ -64,7 +62,6 @@ auto const mistakes = std::vector<Mistake>{
     {"func f() do\n  await\nend\n", "2:8 P0002", "an expression"},
     {"func f() do\n  x\n  else\nend\n", "3:3 P0001", "expected `end`, found `else`"},
     {"func f() do\n  x\n}\n", "3:1 P0001", "is closed with `end`, not `}`"},
-    {"x = try\n", "1:8 P0002", "an expression"},
     {"a && b\n", "1:3 P0018", "`&&` is not Janus"},
     {"a || b\n", "1:3 P0018", "`||` is not Janus"},
     {"x = nil\n", "1:5 P0018", "`nil` is not Janus"},
@@ -97,11 +94,8 @@ TEST_CASE("one mistake gives one diagnostic at its place", "[parser][errors]")
     CHECK_FALSE(parsed.module.complete);
 }
 
-TEST_CASE("spellings of older Janus are warned about, not refused", "[parser][errors]")
+TEST_CASE("a minus before a power is warned about, not refused", "[parser][errors]")
 {
-    ParsedText const angle("func f<T>(x: T) do end\n");
-    CHECK(angle.problems() == Problems{"1:7 W0004"});
-    CHECK(angle.module.complete);
     ParsedText const power("let x = -2 ** 2\n");
     CHECK(power.problems() == Problems{"1:9 W0012"});
     CHECK(power.module.complete);
@@ -150,7 +144,7 @@ end
 
 TEST_CASE("arms after a damaged arm are read", "[parser][errors]")
 {
-    ParsedText const parsed("match x do\n  1 => a\n  2 -> -> b\n  3 => c\nend\ny = 1\n");
+    ParsedText const parsed("match x do\n  | 1 => a\n  | 2 -> -> b\n  | 3 => c\nend\ny = 1\n");
     CHECK(parsed.problems().size() == 1);
     auto const dump = janus::syntax::dump(parsed.module);
     CHECK(dump.find("1 => {a}") != std::string::npos);

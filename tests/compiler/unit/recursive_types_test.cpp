@@ -17,7 +17,7 @@ struct Recursion : ProgramBuilder {
     {
         Variants& made = program.variants.emplace_back();
         made.name = name;
-        made.kind = VariantsKind::union_;
+        made.kind = VariantsKind::enumeration;
         made.span = next_span();
         made.cases.emplace_back().fields.resize(fields);
         for (Field& field : made.cases[0].fields) {

@@ -10,7 +10,7 @@ cd "$work"
 expect() { # PARALLEL_SERVERS HANDLER WRAPPER
     cat >main.jan <<TEXT
 func main() -> !void do
-    var status = 200
+    var status := 200
     http.serve(80, http.cors(http.wrap($2, $3), ["*"]))?
     status += 1
     println(status)

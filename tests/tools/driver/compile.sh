@@ -31,7 +31,7 @@ expect_code 1 'error[S4004]' 'which `user` does not import'
 for argument in numbers 'numbers[0..<1] as []i64'; do
     cat >src/task.jan <<JAN
 func beside[T](value: T) do nursery do spawn do println(value) end end end
-func main() do var numbers = [1]; beside($argument) end
+func main() do var numbers := [1]; beside($argument) end
 JAN
     run emit src/task.jan
     expect_code 0

@@ -23,7 +23,7 @@ func main() -> !void do
         ["stay"] => cluster.run()
         [owner] => $3(owner).ask(.Forget)?
         _ => do
-            var page = $3.by_city(from: "", limit: 2)?
+            var page := $3.by_city(from: "", limit: 2)?
             while not page.is_empty do
                 print(page.map(|row| row.owner + row.city).join(" "), ";")
                 page = $3.by_city(from: "", limit: 2, after: page[page.len - 1])?
@@ -69,7 +69,7 @@ grep -q 'city: changes with the revision' output || fail "$called misses the mig
 
 # A field that a step reads with another type, and does not assign, gets its initial value.
 version optional '' Account '@index var rank: ?i64'
-version retyped '@revision(2)' Account '@index var rank: i64 = 5; var had_rank: bool
+version retyped '@revision(2)' Account '@index var rank: i64 := 5; var had_rank: bool
     migrate from 1 to 2 do let before: ?i64 = old.rank; had_rank = before != null end'
 run schema diff optional/bank.jan retyped/bank.jan
 grep -q 'rank: changes with the revision' output || fail "$called misses the retyped column"

@@ -45,7 +45,7 @@ expect_run first 103 add a
 expect_run bonus 104 add a
 
 # A row is refused, and stays as it is, while the step that it needs is deleted.
-version stepless '@revision(2)' Card coins 'var level = 1'
+version stepless '@revision(2)' Card coins 'var level := 1'
 expect_run first 1 add dormant
 expect_run stepless '' add dormant
 expect_code 1 'no step leads on from revision 1'

@@ -59,7 +59,7 @@ editorTest("a dot offers the members of the receiver's type", bank, async (edito
 });
 
 editorTest("a dot offers the members of types, grains and modules", bank, async (editor) => {
-    await offers(editor, "Account.", ["all", "by_city", "count_by_city", "get"], ["by_balance"]);
+    await offers(editor, "Account.", ["all", "by_city", "count_by_city"], ["by_balance", "get"]);
     await offers(editor, "let m = AccountMsg.", ["Deposit", "Close"]);
     await offers(editor, "account.", ["balance_of", "Entry"], ["doubled"]);
     await offers(editor, "math.", ["sqrt"], ["String"]);

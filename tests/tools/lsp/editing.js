@@ -34,7 +34,7 @@ editorTest("hints become quick fixes", {}, async (editor) => {
         [inMain("@n = 1\n    println(n)"), "", "let "],
         [inMain('fs.read("a")@\n    println(1)'), "", "?"],
         [`${point}impl P { func f(self) -> i64 do @size end }\n`, "", "self."],
-        [`func f(n: &mut i64) do n += 1 end\n${inMain("var n = 1\n    f(@n)")}`, "", "&mut "],
+        [`func f(n: &mut i64) do n += 1 end\n${inMain("var n := 1\n    f(@n)")}`, "", "&mut "],
         [`async func f() -> i64 do 1 end\n${inMain("println(@f())")}`, "", "await "],
         [counter("(spawn A).@(.Add)"), "cast", "send"],
         [counter("(spawn A).send(.@)"), "Addd", "Add"],
@@ -59,8 +59,8 @@ const func = (head, ...lines) => `func ${head} do\n    ${lines.join("\n    ")}\n
 
 editorTest("the syntax of other languages is fixed", {}, (editor) =>
     expectFixes(editor, [
-        inMain("var n = 1\n    n«++→ += 1»\n    println(n)"),
-        inMain("var n = 1\n    n«--→ -= 1»\n    println(n)"),
+        inMain("var n := 1\n    n«++→ += 1»\n    println(n)"),
+        inMain("var n := 1\n    n«--→ -= 1»\n    println(n)"),
         inMain(`println(«'text'→"text"»)`),
         inMain(`let text: String = «'a'→"a"»\n    println(text)`),
         inMain("«i64 n→let n: i64» = 1\n    println(n)"),
@@ -132,7 +132,7 @@ end
         error + func("f() -> i64«→ ! E»", "fail E.Bad"),
         error + inMain("«→fail »E.Bad when args().is_empty\n    println(1)"),
         inMain('println(«try →»fs.read("a") catch "")'),
-        inMain("var n = 1\n    n «==→=» 2\n    println(n)"),
+        inMain("var n := 1\n    n «==→=» 2\n    println(n)"),
         func("f()", "f«→()»", "println(1)"),
         func("f(n: i64) -> i64", "«→var n := n\n    »n += 1", "n"),
         "struct P { x: i64 }\nimpl P { func f(«→self») -> i64 do self.x end }\n",
@@ -166,7 +166,7 @@ editorTest("a private function is exported", { "lib.jan": "" }, async (editor) =
 
 editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
     for (const text of [
-        func("f(x: f64)", "var n: i64 = 1", "n += x", "println(n)"),
+        func("f(x: f64)", "var n: i64 := 1", "n += x", "println(n)"),
         func("f() -> String", 'fs.read("a")'),
         inMain(`println('say "a"')`),
         func("f(n: i64 ! Error) -> String", "n"),
@@ -181,7 +181,7 @@ editorTest("no fix breaks the code or hides a mistake", {}, async (editor) => {
         func("f()", "return", "println(1)"),
         "struct P { x: i64 }\n" + func("f(p: P)", "p.x = 1"),
         "message M { Stop }\n" + func("f(a: ActorRef[M])", "a.Stop(1)"),
-        func("f()", "static var n = 0", "n += 1"),
+        func("f()", "static var n := 0", "n += 1"),
         func("f(n: &mut i64)", "println(n++)"),
         inMain(`println('it\\'s')`),
         func("f() -> (i64, i64)", "return 1,", "    2"),

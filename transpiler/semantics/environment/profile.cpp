@@ -10,15 +10,13 @@ namespace janus::semantics {
 
 namespace {
 
-constexpr std::array<std::pair<std::string_view, Profile>, 22> profile_names{{
-    {"core", Profile::core},           {"min", Profile::core},        {"teaching", Profile::core},
-    {"service", Profile::service},     {"go", Profile::service},      {"backend", Profile::service},
-    {"cluster", Profile::cluster},     {"elixir", Profile::cluster},  {"erlang", Profile::cluster},
-    {"otp", Profile::cluster},         {"actor", Profile::cluster},   {"orleans", Profile::cluster},
-    {"sovereign", Profile::sovereign}, {"full", Profile::sovereign},  {"zig", Profile::sovereign},
-    {"rust", Profile::sovereign},      {"compute", Profile::compute}, {"npu", Profile::compute},
-    {"cuda", Profile::compute},        {"tensor", Profile::compute},  {"script", Profile::script},
-    {"dynamic", Profile::script},
+constexpr std::array<std::pair<std::string_view, Profile>, 6> profile_names{{
+    {"core", Profile::core},
+    {"service", Profile::service},
+    {"cluster", Profile::cluster},
+    {"sovereign", Profile::sovereign},
+    {"compute", Profile::compute},
+    {"script", Profile::script},
 }};
 
 bool includes(Profile active, Profile wanted)

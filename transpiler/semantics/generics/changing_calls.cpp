@@ -167,7 +167,7 @@ private:
         return true;
     }
 
-    /// Returns `do var copy = receiver; copy.method(…) end`.
+    /// Returns `do var copy := receiver; copy.method(…) end`.
     Expr* on_copy_of_receiver(Call& call)
     {
         Expr* const receiver = call.arguments[0];

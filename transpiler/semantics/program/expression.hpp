@@ -374,7 +374,7 @@ struct Block : Expr {
     NodeList<Stmt*> statements;
     Expr* value = nullptr; // null if the type is `void` or `never`
 };
-/// `e?` or `try e`, which returns null or the converted error from the function if `e` has failed.
+/// `e?`, which returns null or the converted error from the function if `e` has failed.
 struct Propagate : Expr {
     Expr* operand = nullptr;
     bool option = false;

@@ -86,7 +86,9 @@ inline std::uint32_t skip_statement(TokenInput const& in, std::uint32_t index)
             }
             continue;
         }
-        if (depth == 0 && (kind == T::newline || kind == T::semicolon || kind == T::brace_close ||
+        // The head of a `for` from another language has semicolons.
+        bool const separates = kind == T::semicolon && in.kind_at(start) != T::keyword_for;
+        if (depth == 0 && (kind == T::newline || separates || kind == T::brace_close ||
                            kind == T::keyword_else)) {
             return index;
         }

@@ -73,6 +73,8 @@ public:
         own.journal.shift(-1);
         own.journal.note(0);
     }
+    /// Adds an element at the back, for code that fills any kind of collection.
+    void push(T element) { push_back(std::move(element)); }
     /// Removes and returns the last element.
     Option<T> pop_back()
     {

@@ -85,7 +85,7 @@ std::string borrowing_statement(Writer& writer, int depth)
         return fill("if let @ = &mut @ @", {pattern, subject, block(body)});
     case 1:
         return fill("match &mut @ @",
-                    {subject, block({fill("@ => @,", {pattern, block(body)}), "_ => note(0),"})});
+                    {subject, block({fill("| @ => @", {pattern, block(body)}), "| _ => note(0)"})});
     default:
         body.insert(body.begin(), fill("let @ = &mut @ else break", {pattern, subject}));
         return "for _ in 0..<2 " + block(body);

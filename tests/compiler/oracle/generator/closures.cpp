@@ -49,7 +49,7 @@ std::string escaping_closures(Writer& writer, int depth)
             "for @ in 0..1 @",
             {counter, block({local, fill("@.push(@)", {list, closure(writer, type, depth)})})});
     }
-    return fill("var @: [@] = []\n@\nfor action in @ ++ @ do action() end",
+    return fill("var @: [@] := []\n@\nfor action in @ ++ @ do action() end",
                 {list, type->name, fill_list, list, list});
 }
 

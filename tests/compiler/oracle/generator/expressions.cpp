@@ -159,11 +159,11 @@ std::string match_on(Writer& writer, std::string const& subject, TypePointer con
         writer.context.returns = nullptr;
         writer.context.in_loop = false;
         writer.context.may_wait = false;
-        arms.push_back(fill("@ when @ => @,", {pattern, condition(writer, 2), arm()}));
+        arms.push_back(fill("| @ when @ => @", {pattern, condition(writer, 2), arm()}));
     }
     for (auto const& pattern : patterns) {
         Nested const nested(writer);
-        arms.push_back(fill("@ => @,", {pattern(), arm()}));
+        arms.push_back(fill("| @ => @", {pattern(), arm()}));
     }
     return fill("match @ @", {subject, block(arms)});
 }

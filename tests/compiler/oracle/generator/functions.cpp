@@ -60,7 +60,7 @@ bool lend(Writer& writer, Signature& signature, Path const& path)
     } else if (converts && writer.dice.chance(80)) {
         signature.parameters.push_back({Passing::dyn, dyn_type(), path});
     } else if (is_borrowable(path)) {
-        // `[]u8` is not a view, but another name for `String`.
+        // There is no `[]u8`.
         bool const as_view =
             type->shape == Shape::list && writer.dice.chance(20) && type->name != "[u8]";
         signature.parameters.push_back(
@@ -259,8 +259,8 @@ void write_function(Writer& writer, Signature const& signature, int depth)
                           result_annotation(signature), block(function_body(writer, body, depth))});
     writer.declarations.push_back(
         !signature.is_method() ? function
-        : generic_owner ? fill("impl@ Own@[T] @", {generics, writer.suffix, block({function})})
-                        : fill("impl Own@ @", {writer.suffix, block({function})}));
+        : generic_owner ? fill("impl@ Own@[T] @", {generics, writer.suffix, braces({function})})
+                        : fill("impl Own@ @", {writer.suffix, braces({function})}));
 }
 
 /// Writes the last expression of a function that can fail.
@@ -363,7 +363,7 @@ std::string handled(Writer& writer, std::string const& result, TypePointer const
 {
     TypePointer const& returns = writer.context.returns;
     if (returns && returns->shape == Shape::result && writer.dice.chance(60)) {
-        return fill(writer.dice.one_of({"(@?)", "(try @)"}), {result});
+        return fill(writer.dice.one_of({"(@?)", "((@)?)"}), {result});
     }
     if (content->shape != Shape::unit && writer.dice.chance(30)) {
         return fill("(@ ?? @)", {result, expression(writer, content, 0)});

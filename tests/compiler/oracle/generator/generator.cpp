@@ -50,8 +50,8 @@ TypePointer declare_own_struct(Writer& writer)
     writer.declarations.push_back(
         fill("impl@ Counter for @ @",
              {generic ? "[T]" : "", declared->name,
-              block({"func bump(self, by: i64) do self.f0 = self.f0 % 100 + by % 9 end",
-                     "func total(self) -> i64 do self.f0 % 100 end"})}));
+              braces({"func bump(self, by: i64) do self.f0 = self.f0 % 100 + by % 9 end",
+                      "func total(self) -> i64 do self.f0 % 100 end"})}));
     return generic ? instantiate(declared, writer.type_argument) : declared;
 }
 
@@ -81,7 +81,7 @@ void declare_global(Writer& writer)
     std::string const initial = construction(writer, type, 0);
     std::string const name = "global" + writer.suffix;
     writer.context.scope.push_back({name, type, Access::writing, {name}, true});
-    writer.declarations.push_back(fill("var @: @ = @", {name, type->name, initial}));
+    writer.declarations.push_back(fill("var @: @ := @", {name, type->name, initial}));
 }
 
 Texts entry_point_body(Writer& writer)

@@ -41,12 +41,12 @@ void declare_state(Writer& writer, GrainPlan& plan)
         std::string const initial = construction(writer, type, 0);
         std::string const annotation = at > 0 && writer.dice.chance(20) ? "@transient " : "";
         plan.members.push_back(
-            fill("@var @: @ = @",
+            fill("@var @: @ := @",
                  {annotation, writer.declare("s", type, Access::writing), type->name, initial}));
     }
     // A state of more than 1 KiB is stored as changes, which the journals of its collections find.
     if (writer.dice.chance(40)) {
-        plan.members.push_back("var ballast: String = \"x\".repeat(1500)");
+        plan.members.push_back("var ballast: String := \"x\".repeat(1500)");
     }
 }
 
@@ -57,13 +57,13 @@ void declare_token_and_hooks(Writer& writer, GrainPlan& plan)
                             "random.int(1, 4000000000000000000)"});
     Texts activation;
     if (writer.dice.chance(15)) {
-        plan.members.push_back("var token: i64 = 0");
+        plan.members.push_back("var token: i64 := 0");
         activation.push_back(fill("token = @ when token == 0", {source}));
     } else if (writer.dice.chance(20)) {
         plan.members.push_back(
-            fill("@ var origin: i64 = @\nvar token: i64 = origin", {"@transient", source}));
+            fill("@ var origin: i64 := @\nvar token: i64 := origin", {"@transient", source}));
     } else {
-        plan.members.push_back("var token: i64 = " + source);
+        plan.members.push_back("var token: i64 := " + source);
     }
     if (writer.dice.chance(20)) {
         activation.push_back(state_change(writer));

@@ -52,8 +52,9 @@ std::string observation(Writer& writer, std::string const& place, TypePointer co
     case Shape::sum:
         return fill("if let .Just(@) = @ @", {name, place, content(type->argument)});
     case Shape::result:
-        return fill("match @ @", {place, block({fill("Ok(@) => @", {name, content(type->parts[0])}),
-                                                fill("Err(@) => println(@)", {name, name})})});
+        return fill("match @ @",
+                    {place, block({fill("| Ok(@) => @", {name, content(type->parts[0])}),
+                                   fill("| Err(@) => println(@)", {name, name})})});
     case Shape::function:
         return observe_function(writer, place, type);
     default:

@@ -38,7 +38,7 @@ std::string loop(Writer& writer, int depth)
         head = fill("for @ in @", {join(names), collection});
     } else if (writer.dice.chance(50)) {
         std::string const counter = writer.fresh("i");
-        head = fill("var @ = 0\nwhile @ < @", {counter, counter, writer.dice.digits(5)});
+        head = fill("var @ := 0\nwhile @ < @", {counter, counter, writer.dice.digits(5)});
         body.push_back(counter + " += 1");
     } else {
         head = fill("for @ in @@@", {writer.declare("i", integer_type()), writer.dice.digits(2),
@@ -117,8 +117,8 @@ std::string change(Writer& writer, int depth)
     std::string copy;
     if (Path const container = pick_container(writer, *path);
         container.type()->shape != Shape::unit && writer.dice.chance(25)) {
-        copy = fill("var @: @ = @", {writer.declare("v", container.type(), Access::writing),
-                                     container.type()->name, spell(writer, container, 0)});
+        copy = fill("var @: @ := @", {writer.declare("v", container.type(), Access::writing),
+                                      container.type()->name, spell(writer, container, 0)});
     }
     return join({copy, mutation(writer, *path, depth)}, "\n");
 }
@@ -219,11 +219,11 @@ std::string variable_declaration(Writer& writer, TypePointer const& type, Access
 {
     // Janus takes a `let` of `void`, and a variable for a call without a result, for mistakes.
     if (type->shape == Shape::unit) {
-        return fill("var @: void = ()", {writer.declare("v", type, Access::writing)});
+        return fill("var @: void := ()", {writer.declare("v", type, Access::writing)});
     }
     std::string const initial = initializer(writer, type, depth);
-    return fill("@ @: @ = @", {access == Access::writing ? "var" : "let",
-                               writer.declare("v", type, access), type->name, initial});
+    return fill(access == Access::writing ? "var @: @ := @" : "let @: @ = @",
+                {writer.declare("v", type, access), type->name, initial});
 }
 
 } // namespace janus::oracle

@@ -37,6 +37,11 @@ std::string indented(Texts const& statements)
     return text + "\n";
 }
 
+std::string braces(Texts const& members)
+{
+    return "{" + indented(members) + "}";
+}
+
 std::string block(Texts const& statements)
 {
     return "do" + indented(statements) + "end";

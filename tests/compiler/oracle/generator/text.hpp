@@ -18,6 +18,8 @@ std::string fill(std::string_view pattern, std::initializer_list<std::string> pi
 std::string join(Texts const& texts, std::string_view separator = ", ");
 /// Indents the statements by one level, and puts them on lines of their own between two newlines.
 std::string indented(Texts const& statements);
+/// Returns the indented members of a type in braces.
+std::string braces(Texts const& members);
 /// Returns `do`, the indented statements and `end`.
 std::string block(Texts const& statements);
 

@@ -16,10 +16,10 @@ impl Counter for String {
     func total(self) -> i64 do self.len end
 })";
 
-constexpr char const* record_counter = R"(impl Counter for @ do
+constexpr char const* record_counter = R"(impl Counter for @ {
     func bump(self, by: i64) do self.f0 = ((self.f0 % 50) as i64 + by % 7 + 57) as @ end
     func total(self) -> i64 do (self.f0 % 100) as i64 end
-end)";
+})";
 
 TypePointer random_plain_type(TypeFamily const& family, Dice& dice, int depth)
 {

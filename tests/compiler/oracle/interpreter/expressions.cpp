@@ -156,7 +156,6 @@ Value evaluate_control(Machine& machine, ast::Expr const& node, Scope scope)
         return run_block(machine, *as<ast::BlockExpr>(node).block, scope);
     case ExprKind::catch_:
         return evaluate_catch(machine, as<ast::Catch>(node), scope);
-    case ExprKind::try_:
     case ExprKind::propagate: {
         Value const result = evaluate(machine, *as<ast::Wrapped>(node).operand, scope);
         if (!has_content(result)) {

@@ -125,7 +125,7 @@ TEST_CASE("two spellings of one file are one module")
 TEST_CASE("an unknown module is reported at its import")
 {
     Loading loading;
-    loading.files.add("a.jan", "import std.io\nimport nowhere.at.all\n");
+    loading.files.add("a.jan", "import std.fs\nimport nowhere.at.all\n");
     loading.options.files = {"a.jan"};
     loading.run();
     CHECK(loading.codes() == Codes{diagnostics::Code::S4001});

@@ -47,7 +47,7 @@ constexpr std::string_view statements[] = {
     "let even = is_even(4) and is_odd(inferred(1))",
     "let text = classify(delayed(1))",
     "grow(&mut point)",
-    "var other = point; other.shift(1)",
+    "var other := point; other.shift(1)",
     "struct Inner { a: i64 }",
     "let made = Unknown { a: 1 }",
     "monitor(counter)",

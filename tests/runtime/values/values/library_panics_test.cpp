@@ -60,7 +60,7 @@ TEST_CASE("a function that changes the length panics in retain and sort_by", "[v
               queue.retain([&](auto) { return queue.pop().is_none(); });
           }).starts_with("P001"));
     CHECK(panic_of([&] {
-              deque.retain([&](auto) { return deque.pop().is_none(); });
+              deque.retain([&](auto) { return deque.pop_back().is_none(); });
           }).starts_with("P001"));
 }
 

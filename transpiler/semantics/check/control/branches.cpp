@@ -175,7 +175,7 @@ static Diagnostic with_missing_arms(Diagnostic problem, Match const& match,
 {
     std::string arms;
     for (std::string const& pattern : missing_patterns(match.value->type, rows)) {
-        arms += fmt::format("\n{} => todo()", pattern);
+        arms += fmt::format("\n| {} => todo()", pattern);
     }
     if (match.arms.empty()) {
         Span const block{match.span.file, match.value->span.end, match.span.end};
@@ -221,14 +221,14 @@ void Branches::check_exhaustive(Match& match, Want want)
             Diagnostic{Code::W0007, match.span,
                        guarded ? "the last arm has a guard, so a value may match no arm"
                                : "this `match` ignores values that match no arm"}
-                .suggest("add `_ => …`"),
+                .suggest("add `| _ => …`"),
             match, rows));
         return;
     }
     report(with_missing_arms(
         diagnostic(Code::S5001, match.span, "non-exhaustive match: missing {}{}",
                    match.value->type->kind == TypeKind::variants ? "variant " : "", missing)
-            .suggest("add an arm for it, or `_ => …`"),
+            .suggest("add an arm for it, or `| _ => …`"),
         match, rows));
 }
 

@@ -51,7 +51,7 @@ public:
     void warn_of_numeric_characters(Span part = {});
 };
 
-/// Checks the struct literals `Name { … }` and `.{ … }`, including literals of undeclared structs.
+/// Checks the struct literals `Name { … }`, including literals of undeclared structs.
 class Structs : public BodyPart {
 public:
     using BodyPart::BodyPart;
@@ -193,7 +193,7 @@ public:
     /// ordered.
     bool make_ordered(Expr*& left, Expr*& right);
     /// Widens a narrow integer to the type of an accumulator that is not yet inferred, or returns
-    /// null. This keeps `var sum = 0` from becoming a `u8` only because a `u8` is the first thing
+    /// null. This keeps `var sum := 0` from becoming a `u8` only because a `u8` is the first thing
     /// added to it. An `i32` does not count as narrow, because programs choose it deliberately.
     Expr* widen_to_open(Expr* narrow, Expr const* open);
     /// Handles an operation with a diverging operand, such as `1 + todo()`. Returns a block that

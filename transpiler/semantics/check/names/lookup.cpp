@@ -302,7 +302,7 @@ Expr* Lookup::undefined(ast::Name name, Role role, ast::Call const* syntax)
     }
     if (name.text == "reload" && body_.actor && body_.actor->grain) {
         return fail(problem.note("a grain cannot return to its stored state")
-                        .suggest("change a copy, as in `var draft = items`, and assign it to the "
+                        .suggest("change a copy, as in `var draft := items`, and assign it to the "
                                  "field once the change is certain"));
     }
     if (is_rebound(*body_.context.scope, name.text, problem)) {

@@ -143,20 +143,19 @@ Fix add_missing_arms(driver::Workspace& program, Diagnostic const& problem)
     std::string_view rest = problem.edits.front().text;
     std::vector<std::string> patterns;
     for (std::size_t end = rest.find(arm_body); end != rest.npos; end = rest.find(arm_body)) {
-        std::size_t const begin = rest.rfind('\n', end) + 1;
+        std::size_t const begin = rest.rfind("\n| ", end) + 3;
         patterns.emplace_back(rest.substr(begin, end - begin));
         rest.remove_prefix(end + arm_body.size());
     }
     Span const match = problem.span;
     source::SourceFile const& file = program.sources()[match.file];
     Tokens const tokens{file};
-    std::uint32_t last = tokens.first_from(match.end) - 2; // the token before `end` or `}`
+    std::uint32_t last = tokens.first_from(match.end) - 2; // the token before `end`
     while (tokens.kind(last) == TokenKind::newline) {
         --last;
     }
     std::string const prefix =
-        fmt::format("{}{}{}", indentation_at(file, match.begin), indentation_step,
-                    file.text(match).ends_with('}') ? "" : "| ");
+        fmt::format("{}{}| ", indentation_at(file, match.begin), indentation_step);
     return insert_arms(file, tokens, last, prefix, patterns);
 }
 
