@@ -88,6 +88,7 @@ constexpr std::pair<std::string_view, std::string_view> foreign_names[] = {
     {"Unit", "void"},
     {"str", "String"},
     {"Buffer", "Bytes"},
+    {"Show", "Display"},
     {"Map", "HashMap"},
     {"BTreeMap", "SortedMap"},
     {"HashSet", "Set"},

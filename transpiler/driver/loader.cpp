@@ -392,7 +392,7 @@ private:
             }
         }
         if (!package) {
-            library = semantics::library_of(wanted);
+            library = name == "std" ? semantics::library_of(wanted) : "";
             return -1;
         }
         std::string const inner = wanted == name ? fs::path{package->entry}.stem().string()

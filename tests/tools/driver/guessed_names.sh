@@ -108,6 +108,10 @@ _ = time_now_millis()#`time.millis()`
 _ = vector_create(1)#`xs.push(value)`
 _ = mem.default_allocator()#allocator
 END
+refused '' '`i64 ! Oops`' 'error Oops { Bad }; func f() -> Oops!i64 do 1 end'
+refused '' '`Filter ! Oops`' 'error Oops { Bad }; func f() -> Oops!Filter do .All end'
+refused '' '`String`' 'func f(text: []u8) do end'
+refused '' '`Display`' 'func f[T: Show](value: T) do end'
 refused '' '`max_restarts`' 'supervisor Other do intensity: 3; child Echo end'
 refused '' '`max_seconds`' 'supervisor Other do period: 3; child Echo end'
 

@@ -38,12 +38,12 @@ editorTest("a dot offers the members of the receiver's type", bank, async (edito
         ["len", "balance_of"],
     );
     await offers(editor, "ann.", ["send", "ask", "stop"], ["balance", "post"]);
-    await offers(editor, "[p].first()?.", ["x"], ["unwrap"]);
+    await offers(editor, "[p].first?.", ["x"], ["unwrap"]);
     await offers(editor, "(1, p).", ["0", "1"], ["2"]);
     await offers(editor, 'println($"{p.', ["x"]);
     await offers(editor, "[p].map(|each| each.", ["y"]);
     await offers(editor, "sleep(total.", ["seconds", "abs", "clamp", "checked_add"]);
-    await offers(editor, "crypto.hmac_sha256([p].first()?.", ["x"]);
+    await offers(editor, "crypto.hmac_sha256([p].first?.", ["x"]);
     await offers(
         editor,
         "self.",

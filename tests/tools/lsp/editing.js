@@ -77,7 +77,6 @@ editorTest("the syntax of other languages is fixed", {}, (editor) =>
         func("f(b: bool)", "if b do f(b)« end→»", "else f(b) end"),
         func("f(n: i64) -> f64", "«f64(n)→(n as f64)».sqrt()"),
         func("f(n: i64) -> f64", "«f64(n + 1)→((n + 1) as f64)»"),
-        func("f(n: i64) -> String", '«str(n)→$"{n}"»'),
         "error E { Bad }\n" + func("f() -> !void", "«throw→fail» E.Bad"),
         func("f(task: Task[i64])", "println(«task.await→await task»)"),
         func("f(n: &mut i64)", "n«++→ += 1»"),
@@ -229,7 +228,7 @@ end
     const empty = days("").replace("        | Mo => 1\n", "").replace(" -> i64", "");
     assert.match(await fixed(editor, empty), /day do\n {8}\| Mo => todo[^]*Su => todo\(\)\n {4}end/);
     assert.match(
-        await fixed(editor, inMain("match args().first() { Some(a) => println(a) }")),
+        await fixed(editor, inMain("match args().first { Some(a) => println(a) }")),
         /null => todo/,
     );
     assert.match(
@@ -239,7 +238,7 @@ end
 });
 
 editorTest("missing arms leave block comments whole", {}, async (editor) => {
-    const match = (rest) => inMain(`match args().first() { Some(a) => println(a) ${rest}`);
+    const match = (rest) => inMain(`match args().first { Some(a) => println(a) ${rest}`);
     assert.match(await fixed(editor, match("/* one */ }")), /\/\* one \*\/\n +null => todo/);
     assert.match(await fixed(editor, match("/* one\n two */\n    }")), /two \*\/\n +null => todo/);
 });

@@ -593,7 +593,7 @@ TypeRef TypeReader::read_result(ast::ResultType const& type)
         environment_.report(
             diagnostic(Code::S2001, type.span, "the error type of a result follows the `!`")
                 .suggest(fmt::format("write `{} ! {}`", to_string(right), to_string(left))));
-        return environment_.error_type();
+        std::swap(left, right); // so that the mistake causes no further errors
     }
     if (!is_error_type(right) && is_plain_enum(right)) {
         make_error_set(*right->variants);

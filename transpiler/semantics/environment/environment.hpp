@@ -154,7 +154,6 @@ struct Builtins {
     Trait* iterable = nullptr;
     Trait* comparison = nullptr;
     Trait* display = nullptr;
-    Trait* show = nullptr;
     Trait* clone = nullptr;
 };
 

@@ -18,13 +18,6 @@ constexpr std::array libraries{
     Library{"std/base64", "base64"},
     Library{"std/collections", "array"},
     Library{"std/conv", "conv"},
-    Library{"std/core", "core"},
-    Library{"std/core/array", "array"},
-    Library{"std/core/conv", "conv"},
-    Library{"std/core/fs", "fs"},
-    Library{"std/core/math", "math"},
-    Library{"std/core/string", "string"},
-    Library{"std/core/time", "time"},
     Library{"std/crypto", "crypto"},
     Library{"std/fs", "fs"},
     Library{"std/hex", "hex"},
@@ -49,19 +42,12 @@ constexpr std::array libraries{
     Library{"std/uuid", "uuid"},
 };
 
-bool matches(Library const& library, std::string_view path)
-{
-    // `import math` alone means the same as `import std.math`.
-    return library.path == path ||
-           (path == library.name && library.path.find('/') == library.path.rfind('/'));
-}
-
 } // namespace
 
 std::string_view library_of(std::string_view path)
 {
-    auto const found =
-        std::ranges::find_if(libraries, [&](Library const& known) { return matches(known, path); });
+    auto const found = std::ranges::find(
+        libraries, path, path.starts_with("std/") ? &Library::path : &Library::name);
     return found == libraries.end() ? std::string_view{} : found->name;
 }
 

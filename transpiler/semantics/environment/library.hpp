@@ -12,8 +12,8 @@ namespace janus::semantics {
 struct Environment;
 struct ModuleScope;
 
-/// Returns the name of the library module for an import path, for example "fs" for "std/core/fs".
-/// Returns an empty string if there is no such module.
+/// Returns the name of the library module for a path or a prefix, such as "fs" for "std/fs" or
+/// "fs". Returns an empty string if there is no such module.
 std::string_view library_of(std::string_view path);
 
 /// Returns all paths that an import may name, as candidates for "did you mean".

@@ -258,7 +258,7 @@ bool satisfies(Environment& environment, TypeRef type, Trait const* trait)
     if (trait == known.iterable) {
         return iterable_element(environment, type) != nullptr;
     }
-    if (trait == known.display || trait == known.show || trait == known.clone) {
+    if (trait == known.display || trait == known.clone) {
         return type->kind != TypeKind::function && type->kind != TypeKind::extern_type &&
                type->kind != TypeKind::dyn;
     }

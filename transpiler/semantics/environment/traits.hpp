@@ -9,7 +9,7 @@
 namespace janus::semantics {
 
 // -- built-in traits
-// Implementations of `Eq`, `Ord`, `Hash`, `Display` and `Show` for the program's own types. C++
+// Implementations of `Eq`, `Ord`, `Hash` and `Display` for the program's own types. C++
 // and the runtime use these operations wherever a value goes, so they must be implemented next to
 // the type.
 

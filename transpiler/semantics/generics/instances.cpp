@@ -233,7 +233,6 @@ public:
             return fail({Code::S2001, span_, std::move(wrong)});
         }
         use_own_operations(environment_.builtins.display);
-        use_own_operations(environment_.builtins.show);
     }
 
     void operator()(need::Bound const& need)

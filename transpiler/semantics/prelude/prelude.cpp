@@ -330,7 +330,6 @@ void find_builtins(Environment& environment)
     builtins.iterable = trait("Iterable");
     builtins.comparison = trait("Comparison");
     builtins.display = trait("Display");
-    builtins.show = trait("Show");
     builtins.clone = trait("Clone");
 }
 

@@ -139,7 +139,7 @@ struct SentValue {
 
 /// Returns whether the type is a protocol or a union of protocols.
 bool is_message(TypeRef type);
-/// Returns the `to_string` of an impl of `Display` or `Show`, and null for any other impl.
+/// Returns the `to_string` of an impl of `Display`, and null for any other impl.
 Function const* text_method_of(Impl const& impl);
 
 /// Applies what the type of a value proves about it.
@@ -185,7 +185,7 @@ public:
     Value read_sent(Activation& reader, SentValue sent);
     /// Returns the key of a grain.
     Value read_key(Activation& reader, Actor const& grain);
-    /// Returns the program's implementations of `Display` and `Show` for the parts of the type.
+    /// Returns the program's implementations of `Display` for the parts of the type.
     std::vector<Function const*> const& text_methods_in(TypeRef type);
     /// Returns the cells for the messages of this type that are sent as whole values.
     std::vector<Cell*> mailboxes_for(TypeRef message);
@@ -233,7 +233,7 @@ public:
     Value call(Callable callee, Expr const& site, std::vector<Value>& arguments);
     /// Calls everything that a function value may be.
     Value call_any(Value const& function, Expr const& site, std::vector<Value>& arguments);
-    /// Returns the text of a value, which the program's own `Display` or `Show` may write.
+    /// Returns the text of a value, which the program's own `Display` may write.
     Value text_of(Value const& value, TypeRef type);
     /// Returns the field defaults that a zero value or a decoded value of the type may have.
     Value defaults_in(TypeRef type);
