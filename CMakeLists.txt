@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # The version is defined only in the public header, and is read from there.
 set(version_header "${CMAKE_CURRENT_SOURCE_DIR}/runtime-lib/values/include/janus/version.hpp")
@@ -15,6 +15,10 @@ janus_compiler_problem(problem)
 if(problem)
   message(FATAL_ERROR "${problem}")
 endif()
+# Janus itself is C++23. Its public headers and the generated code need only C++20, because they are
+# compiled with the flags of the user's project.
+set(CMAKE_CXX_STANDARD 23)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # There are no C++ modules, and a scan prevents unity builds.
 include(GNUInstallDirs)
 include(JanusOptions)
 include(JanusWarnings)

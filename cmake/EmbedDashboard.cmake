@@ -3,7 +3,7 @@
 # Turns the files of the dashboard into string literals, so that a program needs no data files.
 # Every byte is escaped, because minified files have no line breaks at which to split raw strings.
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 file(GLOB_RECURSE paths RELATIVE "${FOLDER}" "${FOLDER}/*")
 list(FILTER paths EXCLUDE REGEX "\\.md$")

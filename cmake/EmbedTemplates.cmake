@@ -4,7 +4,7 @@
 # Turns the files of a folder into string literals, so that janusc needs no data files and is
 # relocatable. HEADER declares the generated functions, and so chooses their namespace.
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 # The standard promises 65,536 characters per literal; we stay far below that for other tools.
 set(piece_length_max 8192)

@@ -16,10 +16,8 @@ include("${CMAKE_CURRENT_LIST_DIR}/JanusAddGrafts.cmake")
 include("${CMAKE_CURRENT_LIST_DIR}/JanusAddProject.cmake")
 include("${CMAKE_CURRENT_LIST_DIR}/JanusCheckLinks.cmake")
 
-# A function uses the policies that are set where it is defined. This policy allows CODEGEN.
-if(POLICY CMP0171)
-  cmake_policy(SET CMP0171 NEW)
-endif()
+# A function uses the policies that are set where it is defined.
+cmake_policy(VERSION 4.4)
 
 # Sets `result` to the absolute path of `source` and checks that it is below the module root.
 function(janus_source_path result source module_root)
@@ -32,18 +30,10 @@ function(janus_source_path result source module_root)
 endfunction()
 
 # Writes configuration files that make clang-format and clang-tidy skip the generated code.
-function(janus_keep_tools_out target out_dir)
+function(janus_keep_tools_out out_dir)
   file(CONFIGURE OUTPUT "${out_dir}/.clang-format" CONTENT "DisableFormat: true\n" @ONLY)
   file(CONFIGURE OUTPUT "${out_dir}/.clang-tidy"
     CONTENT "Checks: '-*,misc-definitions-in-headers'\n" @ONLY)
-  # CMake ignores SKIP_LINTING before version 3.27, and clang-tidy fails on a file that it cannot
-  # compile, for example because of g++'s precompiled header.
-  get_target_property(linter "${target}" CXX_CLANG_TIDY)
-  if(linter AND CMAKE_VERSION VERSION_LESS 3.27)
-    file(CONFIGURE OUTPUT "${out_dir}/lint.sh" @ONLY
-      CONTENT [[case "$*" in *.jan.cpp* | *cmake_pch.hxx.cxx*) ;; *) exec "$@" ;; esac]])
-    set_property(TARGET "${target}" PROPERTY CXX_CLANG_TIDY sh "${out_dir}/lint.sh" ${linter})
-  endif()
 endfunction()
 
 # Removes the outputs of modules that have left the target. The header of one that has moved to a
@@ -221,12 +211,6 @@ function(janus_add_sources target)
     janus_link_quickly("${target}")
   endif()
 
-  # On CMake 3.31 and later the built-in target `codegen` runs the rules too.
-  set(codegen "")
-  if(CMAKE_VERSION VERSION_GREATER_EQUAL 3.31)
-    set(codegen CODEGEN)
-  endif()
-
   # CMake's Makefile generator never forgets a dependency from a depfile, so a deleted import would
   # re-run the rule in every build. Removing this file makes CMake read the depfiles again.
   set(forget "")
@@ -236,7 +220,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   endif()
 
   set(out_dir "${CMAKE_CURRENT_BINARY_DIR}/${target}_janus")
-  janus_keep_tools_out("${target}" "${out_dir}")
+  janus_keep_tools_out("${out_dir}")
   set(own_files "")
   foreach(source IN LISTS arg_SOURCES)
     janus_source_path(path "${source}" "${arg_MODULE_ROOT}")
@@ -313,7 +297,7 @@ ${target}_janus_generate.dir/compiler_depend.internal")
       DEPENDS ${inputs} janus::janusc
       DEPFILE "${stem}.d"
       COMMENT "Transpiling ${module}"
-      COMMAND_EXPAND_LISTS VERBATIM ${codegen})
+      COMMAND_EXPAND_LISTS VERBATIM CODEGEN)
     list(APPEND headers "${stem}.hpp")
     list(APPEND units "${stem}.cpp")
     list(APPEND stamps "${stem}.stamp")

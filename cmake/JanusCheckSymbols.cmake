@@ -2,7 +2,7 @@
 # NM is the tool, LIBRARIES lists files, PACKAGES has the package of each, and OBJECTS lists the
 # objects of the packages' sources. CMake does not tell their packages, so each counts as its own.
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 set(files ${LIBRARIES} ${OBJECTS})
 set(owners ${PACKAGES} ${OBJECTS})

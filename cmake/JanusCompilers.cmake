@@ -4,8 +4,8 @@
 # Sets `result` to an error message if this project's compiler is too old, and otherwise to an empty
 # string. Compilers other than g++ and clang are always accepted.
 function(janus_compiler_problem result)
-  set(oldest_GNU 12)
-  set(oldest_Clang 16) # clang 15 reports the location of a panic as being in our headers.
+  set(oldest_GNU 16)
+  set(oldest_Clang 20)
   set(oldest "${oldest_${CMAKE_CXX_COMPILER_ID}}")
   set(problem "")
   if(oldest AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS oldest)

@@ -35,9 +35,16 @@ endif()
 
 # gcc ships libbacktrace, which finds the source locations of a backtrace. Its objects become a
 # part of the core, because the compiler that links an application may lack the library. Without it,
-# a backtrace shows only function names.
+# a backtrace shows only function names. Some builds of gcc omit it, so any gcc on the PATH will do.
+function(janus_has_backtrace result gcc)
+  execute_process(COMMAND "${gcc}" -print-file-name=libbacktrace.a
+    OUTPUT_VARIABLE archive OUTPUT_STRIP_TRAILING_WHITESPACE)
+  if(NOT EXISTS "${archive}")
+    set(${result} FALSE PARENT_SCOPE)
+  endif()
+endfunction()
 if(NOT CMAKE_CROSSCOMPILING)
-  find_program(JANUS_GCC NAMES g++)
+  find_program(JANUS_GCC NAMES gcc VALIDATOR janus_has_backtrace)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   set(JANUS_GCC "${CMAKE_CXX_COMPILER}")
 endif()

@@ -26,7 +26,7 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "g++ (>= 4:12), libssl-dev, libsqlite3-dev, zlib1g-dev, \
 libabsl-dev, libre2-dev, libargon2-dev, \
 libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev | libboost-dev (>= 1.81)")
-set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "clang-19, mold, libpq5, libzstd-dev, tzdata")
+set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "clang-22, mold, libpq5, libzstd-dev, tzdata")
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "cmake, gdb, bash-completion")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 foreach(script postinst prerm)

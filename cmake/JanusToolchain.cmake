@@ -16,7 +16,7 @@
 #   static     like `link`, but only for `janusc build --static`
 
 # clang keeps instantiated templates in a precompiled header, g++ does not.
-find_program(JANUS_QUICK_COMPILER clang++-19 DOC "Faster compiler for `janusc run`, or OFF")
+find_program(JANUS_QUICK_COMPILER clang++-22 DOC "Faster compiler for `janusc run`, or OFF")
 
 # Sets `result` to the archives that a static OpenSSL needs, as its pkg-config file names them.
 # Debian 13's needs zstd, for example.
@@ -88,7 +88,7 @@ endfunction()
 
 # Writes one toolchain file. `include` and `archives` are the folders of the runtime's files.
 function(janus_write_toolchain path include archives)
-  set(lines "compiler ${CMAKE_CXX_COMPILER}" "flag -std=c++20" "flag -pthread"
+  set(lines "compiler ${CMAKE_CXX_COMPILER}" "flag -std=c++23" "flag -pthread"
     "flag -ffp-contract=off" "flag -fno-finite-loops")
   if(APPLE)
     list(APPEND lines "format mach-o")

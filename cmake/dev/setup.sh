@@ -5,10 +5,10 @@ packages=(
     g++ cmake ninja-build ccache mold lld gdb procps curl openssl
     "libboost1.81-dev|libboost-dev" "libboost-serialization1.81-dev|libboost-serialization-dev"
     libfmt-dev libcli11-dev libsqlite3-dev libpq-dev zlib1g-dev libssl-dev libtomlplusplus-dev
-    libzstd-dev libabsl-dev tzdata tao-pegtl-dev "libcatch2-dev|catch2" "clang-19|clang"
+    libzstd-dev libabsl-dev tzdata tao-pegtl-dev "libcatch2-dev|catch2" "clang-22|clang"
     libcmark-dev libre2-dev libargon2-dev
 )
-sanitizer_packages=("libclang-rt-19-dev|libclang-rt-dev")
+sanitizer_packages=("libclang-rt-22-dev|libclang-rt-dev")
 dnf_packages=(
     gcc-c++ clang cmake ninja-build mold lld gdb procps-ng curl openssl boost-devel fmt-devel
     cli11-devel sqlite-devel libpq-devel zlib-devel openssl-devel tomlplusplus-devel PEGTL-devel

@@ -4,7 +4,7 @@
 #   cmake --build /tmp/mixed && /tmp/mixed/mixed_cpp
 #
 # It is also built with the other examples, and then uses the targets of the Janus build tree.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(MixedCpp LANGUAGES CXX)
 
 if(NOT TARGET janus::runtime)

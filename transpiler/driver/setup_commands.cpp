@@ -320,8 +320,8 @@ std::string header_problem(Toolchain const& toolchain)
 void check_compiler(Checkup& checkup, Toolchain const& toolchain)
 {
     // These versions must match cmake/JanusCompilers.cmake.
-    constexpr int oldest_gcc = 12;
-    constexpr int oldest_clang = 16;
+    constexpr int oldest_gcc = 16;
+    constexpr int oldest_clang = 20;
     std::string const hint =
         fmt::format("install g++ {} or clang {}, or a later one; JANUS_CXX names another compiler",
                     oldest_gcc, oldest_clang);
@@ -340,7 +340,7 @@ void check_compiler(Checkup& checkup, Toolchain const& toolchain)
 void check_speed(Toolchain const& quick, BuildCache const& cache)
 {
     Checkup::recommend("clang for `janusc run`",
-                       quick.is_clang ? "" : "builds are slower without it; install clang-19");
+                       quick.is_clang ? "" : "builds are slower without it; install clang-22");
     if (!platform::fast_linkers(quick.format).empty()) {
         Checkup::recommend("fast linker", !quick.fast_link_flags.empty() ? "" : "install mold");
     }

@@ -1,5 +1,5 @@
 # This is a separate project, so that ../classic.sh can also build it with an older Janus.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Classic CXX)
 find_package(Janus REQUIRED)
 

@@ -47,7 +47,7 @@ class Service:
     def write_cmake_lists(self):
         sources = [file.name for file in sorted(self.root.glob("*.jan"))]
         (self.root / "CMakeLists.txt").write_text(
-            "cmake_minimum_required(VERSION 3.25)\nproject(service LANGUAGES CXX)\n"
+            "cmake_minimum_required(VERSION 4.4)\nproject(service LANGUAGES CXX)\n"
             "find_package(Janus CONFIG REQUIRED)\nadd_executable(service)\n"
             "janus_add_sources(service SOURCES "
             + " ".join(name for name in sources if not name.endswith("_test.jan")) + ")\n")

@@ -13,7 +13,7 @@ configure() { # ID VERSION ARGUMENT...
         "-DPRETEND_VERSION=$version" "$@" >"$WORK/compilers.log" 2>&1; then
         echo accepted
     elif tr -s ' \n' ' ' <"$WORK/compilers.log" | grep >/dev/null \
-        "needs g++ 12 or clang 16, or newer .* by $id $version .* -DCMAKE_CXX_COMPILER=g++"; then
+        "needs g++ 16 or clang 20, or newer .* by $id $version .* -DCMAKE_CXX_COMPILER=g++"; then
         echo refused
     else
         cat "$WORK/compilers.log"
@@ -22,19 +22,19 @@ configure() { # ID VERSION ARGUMENT...
 
 package="-DJanus_ROOT=$STAGING"
 expect "Debian's clang 14" refused "$(configure Clang 14.0.6 "$package")"
-expect "clang 16" accepted "$(configure Clang 16.0.6 "$package")"
-expect "g++ 11" refused "$(configure GNU 11.3.0 "$package")"
-expect "g++ 12" accepted "$(configure GNU 12.2.0 "$package")"
+expect "clang 20" accepted "$(configure Clang 20.1.2 "$package")"
+expect "g++ 15" refused "$(configure GNU 15.2.0 "$package")"
+expect "g++ 16" accepted "$(configure GNU 16.2.0 "$package")"
 expect "a compiler nobody tried" accepted "$(configure Unknown 1.0 "$package")"
 expect "clang 14, Janus as a subproject" refused \
     "$(configure Clang 14.0.6 "-DJANUS_SOURCE=$JANUS_SOURCE")"
 
-expect "complaints that name the package of a missing library" 1 "$(configure GNU 12.2.0 \
+expect "complaints that name the package of a missing library" 1 "$(configure GNU 16.2.0 \
     "-DJANUS_SOURCE=$JANUS_SOURCE" -DCMAKE_DISABLE_FIND_PACKAGE_pegtl=ON |
     grep -c "apt-get install tao-pegtl-dev")"
 
 # Without CMake, the first included header reports that the compiler is too old.
 said="$(echo '#include <janus/actor.hpp>' | "$CXX_COMPILER" -std=c++20 "-I$STAGING/include" -w \
     -U__GNUC__ -D__GNUC__=11 -U__clang_major__ -D__clang_major__=14 -E -x c++ - 2>&1 >/dev/null |
-    grep -c "needs g++ 12 or clang 16" || true)"
+    grep -c "needs g++ 16 or clang 20" || true)"
 expect "complaints of the first header" 1 "$([ "$said" -gt 0 ] && echo 1)"

@@ -23,7 +23,7 @@ entry = "main.jan"
 geo = { path = "../geo" }
 TEXT
 cat >CMakeLists.txt <<'TEXT'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(app LANGUAGES CXX)
 find_package(Janus CONFIG REQUIRED)
 add_executable(app)

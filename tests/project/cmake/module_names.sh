@@ -10,7 +10,7 @@ mkdir -p "$sources/base"
 
 configure() { # SOURCES_OF_APP SOURCES_OF_BASE
     cat >"$sources/CMakeLists.txt" <<TEXT
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(ModuleNames LANGUAGES CXX)
 find_package(Janus CONFIG REQUIRED)
 add_library(base STATIC)

@@ -32,7 +32,7 @@ printf '[project]\nentry = "main.jan"\n[dependencies]\ngeo = { path = "../geo" }
 printf 'import geo\nfunc twice() -> i32 do 2 * area() end\n' >rooms.jan
 printf 'import rooms\nprintln(twice())\n' >main.jan
 cat >CMakeLists.txt <<'TEXT'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(App LANGUAGES C CXX)
 find_package(Janus CONFIG REQUIRED)
 add_library(rooms STATIC)

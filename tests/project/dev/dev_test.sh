@@ -28,7 +28,7 @@ printf '%s\n' $OFFERED
 TEXT
 chmod +x "$tools/dpkg-query" "$tools/apt-get" "$tools/apt-cache"
 unversioned="libboost-dev libboost-serialization-dev catch2 clang"
-export OFFERED="$unversioned libboost1.81-dev libboost-serialization1.81-dev clang-19"
+export OFFERED="$unversioned libboost1.81-dev libboost-serialization1.81-dev clang-22"
 
 expect() { # CODE TEXT ARGUMENT...
     local code="$1" text="$2" status=0 output
@@ -70,7 +70,7 @@ if [[ "$output" == *libboost* ]]; then
 fi
 
 # Each release gets the packages that it offers.
-expect 2 "catch2 clang-19" demo
+expect 2 "catch2 clang-22" demo
 OFFERED="$unversioned libcatch2-dev" expect 2 " libboost-dev " demo
 OFFERED="$unversioned libcatch2-dev" expect 2 " libcatch2-dev clang" demo
 OFFERED="" expect 2 "Run 'apt-get update' as root" demo

@@ -9,7 +9,7 @@ import tempfile
 from collections import defaultdict
 from pathlib import Path
 
-PROGRAM = "clang-tidy-19"
+PROGRAM = "clang-tidy-22"
 CONFIGURATION = Path(__file__).resolve().with_name("clang-tidy.yml")
 DIAGNOSTIC = re.compile(r"^(?=\S.*:\d+:\d+: (?:warning|error): )", re.MULTILINE)
 COMPILE_ERROR = ("{} cannot be compiled. Build the tests, so that the generated headers exist. If "

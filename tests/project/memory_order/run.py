@@ -8,7 +8,7 @@ may allow the bad outcome of a test, and RC11 must allow it in every variant.
 
 With --record, a successful run also rewrites atomics.txt; see sources.py.
 
-Needs herd7 from herdtools7, and clang-19. $HERD and $CLANG override the commands.
+Needs herd7 from herdtools7, and clang-22. $HERD and $CLANG override the commands.
 """
 import os
 import re
@@ -21,7 +21,7 @@ import tempfile
 import sources
 
 HERD = shlex.split(os.environ.get("HERD", "herd7"))
-CLANG = shlex.split(os.environ.get("CLANG", "clang-19"))
+CLANG = shlex.split(os.environ.get("CLANG", "clang-22"))
 # A default build picks the first or the second kind of instructions at run time.
 TARGETS = {"LL/SC": "-march=armv8-a", "LSE": "-march=armv8.1-a", "LDAPR": "-mcpu=neoverse-v1"}
 FIRST_RESULT = 14  # r0 ends up in W14, r1 in W15, and so on

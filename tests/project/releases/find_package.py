@@ -26,7 +26,7 @@ def configure(source, *options):
 
 def request(wanted, *options):
     Path("CMakeLists.txt").write_text(
-        "cmake_minimum_required(VERSION 3.25)\nproject(Shop LANGUAGES NONE)\n"
+        "cmake_minimum_required(VERSION 4.4)\nproject(Shop LANGUAGES NONE)\n"
         f"find_package(Janus {wanted} CONFIG REQUIRED COMPONENTS Transpiler)\n")
     return configure(".", *options)
 

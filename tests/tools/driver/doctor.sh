@@ -14,7 +14,7 @@ doctor() { # CODE PATTERN...
 
 doctor 0 '^ok  *C++ compiler .* (\(g++\|clang\) [0-9]' '^ok  *headers' 'can build'
 JANUS_CACHE_DIR=/dev/null/cache doctor 0 '^optional  *build cache /dev/null.*JANUS_CACHE_DIR'
-JANUS_CXX=no-such-compiler doctor 1 '^MISSING .*no-such-compiler.*install g++ 12' 'cannot build'
+JANUS_CXX=no-such-compiler doctor 1 '^MISSING .*no-such-compiler.*install g++ 16' 'cannot build'
 
 printf '#!/bin/sh\necho "#define __GNUC__ 4"\necho "#define __clang_major__ 14"\n' >old-compiler
 chmod +x old-compiler

@@ -52,7 +52,7 @@ sed 's/import hooks/import geo/' caller.jan >package/user.jan
 sed 's/import hooks/import geo/' changes.jan >package/provider.jan
 
 cat >../CMakeLists.txt <<'CMAKE'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Links LANGUAGES CXX)
 add_subdirectory(libraries)
 target_link_libraries(late PRIVATE changes)

@@ -64,7 +64,7 @@ expect_output ''
 
 # The name of a compiler says nothing about its kind. This one only prints its arguments.
 mkdir wrapped
-for real in $(command -v g++ clang++-19); do
+for real in $(command -v g++ clang++-22); do
     cat >wrapped/clang++ <<TEXT
 #!/bin/sh
 case "\$*" in *-dM*) exec "$real" "\$@" ;; esac
@@ -76,7 +76,7 @@ TEXT
     for name in c++ clang++; do
         JANUS_CXX=$work/wrapped/$name run run a.jan
         expect_code 1 'error[C0003]'
-        assumed=$(grep -q fold-simple-inlines error && echo g++ || echo clang++-19)
+        assumed=$(grep -q fold-simple-inlines error && echo g++ || echo clang++-22)
         [ "$assumed" = "${real##*/}" ] ||
             fail "$real behind a script called $name gets the flags of the other compiler"
     done

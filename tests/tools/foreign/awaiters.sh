@@ -17,7 +17,7 @@ janus::Task<int> variable() { Price price; co_await price; co_return 1; }
 janus::Task<> converted() { co_await Lazy{}; }
 janus::Behaviour actor() { co_await std::suspend_always{}; }
 TEXT
-for compiler in g++ clang++-19; do
+for compiler in g++ clang++-22; do
     command -v "$compiler" >/dev/null || continue
     $compiler -std=c++20 -fsyntax-only -I"$(include_folder)" awaiters.cpp 2>errors
     found=$(grep -c 'error: .*janus::await_callback' errors)

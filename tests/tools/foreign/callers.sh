@@ -49,7 +49,7 @@ END
 
 run compile --out-dir out shop.jan
 expect_code 0
-for compiler in g++ clang++-19; do
+for compiler in g++ clang++-22; do
     command -v $compiler >/dev/null || continue
     check=("$compiler" -std=c++20 -fsyntax-only -Iout -I"$(include_folder)" caller.cpp)
     "${check[@]}" || fail "$compiler rejects a correct caller"

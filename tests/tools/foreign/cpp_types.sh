@@ -11,7 +11,7 @@ expect_code 0
 [ "$(sed -n '/^}  .. namespace/q; /static_assert/p' out/mismatches.jan.cpp)" = "" ] ||
     fail "the checks of the externs come before the module's own code"
 wanted=$(grep -niE 'extern \w+ wrong' mismatches.jan | cut -d: -f1 | xargs)
-for compiler in g++ 'clang++-19 -ferror-limit=0'; do
+for compiler in g++ 'clang++-22 -ferror-limit=0'; do
     command -v "${compiler%% *}" >/dev/null || continue
     $compiler -std=c++20 -fsyntax-only -w -I. -Iout -I"$(include_folder)" \
         out/mismatches.jan.cpp 2>errors

@@ -4,8 +4,8 @@
 // Hand-written C++ that includes a module's header gets all of Janus.
 
 // This repeats the version check of cmake/JanusCompilers.cmake for builds that do not use CMake.
-#if defined(__clang__) ? __clang_major__ < 16 : defined(__GNUC__) && __GNUC__ < 12
-#error "Janus needs g++ 12 or clang 16, or newer ones"
+#if defined(__clang__) ? __clang_major__ < 20 : defined(__GNUC__) && __GNUC__ < 16
+#error "Janus needs g++ 16 or clang 20, or newer ones"
 #endif
 
 #include <janus/actor_ref.hpp>

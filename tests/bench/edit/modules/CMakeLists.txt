@@ -1,5 +1,5 @@
 # Builds a program from twenty copies of shop.jan, and a hand-written C++ version of one copy.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Shops LANGUAGES CXX)
 find_package(Janus CONFIG REQUIRED)
 

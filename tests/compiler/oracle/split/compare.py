@@ -26,7 +26,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 MAX_BATCH_SIZE = 50
 RUN_TIMEOUT_SECONDS = 120
 
-CMAKE_LISTS = """cmake_minimum_required(VERSION 3.25)
+CMAKE_LISTS = """cmake_minimum_required(VERSION 4.4)
 project(Split LANGUAGES CXX)
 add_executable(janus::janusc IMPORTED)
 set_property(TARGET janus::janusc PROPERTY IMPORTED_LOCATION "{janusc}")

@@ -1,5 +1,5 @@
 # An application with a library in Janus, its own Boost, and plug-ins. See ../application.sh.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Application LANGUAGES CXX)
 
 find_package(Janus 0.3 CONFIG REQUIRED)

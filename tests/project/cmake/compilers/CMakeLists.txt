@@ -1,6 +1,6 @@
 # This project pretends that its compiler is PRETEND_ID PRETEND_VERSION. It uses Janus as a
 # subproject if JANUS_SOURCE is set, and otherwise as a package.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Compilers LANGUAGES CXX)
 
 set(CMAKE_CXX_COMPILER_ID "${PRETEND_ID}")

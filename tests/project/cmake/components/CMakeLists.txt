@@ -1,5 +1,5 @@
 # A project with only some components of Janus, which is a subproject if JANUS_SOURCE is set.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Components LANGUAGES CXX)
 
 set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)

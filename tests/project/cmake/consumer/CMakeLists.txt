@@ -1,5 +1,5 @@
 # A project outside the tree that knows Janus only as an installed package.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Consumer LANGUAGES CXX)
 
 find_package(Janus 0.3 CONFIG REQUIRED COMPONENTS Transpiler Runtime)

@@ -1,5 +1,5 @@
 # A program that counts how often its lines run.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Coverage LANGUAGES CXX)
 
 find_package(Janus 0.3 CONFIG REQUIRED)

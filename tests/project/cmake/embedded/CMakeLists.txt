@@ -1,7 +1,7 @@
 # A project that has Janus as a subproject, here through FetchContent, which calls
 # add_subdirectory.
 # The transpiler is given (JANUS_JANUSC_EXECUTABLE) so that the test does not build it again.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Embedded LANGUAGES CXX)
 
 # These settings are for the project's own use of the libraries, and must not reach Janus.

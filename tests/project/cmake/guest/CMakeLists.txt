@@ -1,5 +1,5 @@
 # A host with the habits of real C++ projects. See ../guest.sh.
-cmake_minimum_required(VERSION 3.25...3.28)
+cmake_minimum_required(VERSION 4.4)
 project(Guest LANGUAGES CXX)
 
 find_package(Janus 0.3 CONFIG REQUIRED COMPONENTS grains)

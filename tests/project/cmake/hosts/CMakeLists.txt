@@ -1,5 +1,5 @@
 # A program whose thread belongs to an event loop. HOST is `qt` or `libuv`.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Hosts LANGUAGES CXX)
 
 find_package(Janus CONFIG REQUIRED)

@@ -1,5 +1,5 @@
 # The project on which commands_test.sh runs `dev`. Each of its programs is a copy of program.sh.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(Miniature LANGUAGES NONE)
 enable_testing()
 
