@@ -80,7 +80,7 @@ public:
     /// Handles `let = 3`. Any identifier in the rest of the function could be the missing name.
     void nameless(std::uint32_t token)
     {
-        for (; token < list_.size(); ++token) {
+        for (; token + 1 < list_.size(); ++token) {
             bool const function =
                 list_.kinds[token] == T::keyword_func || list_.kinds[token] == T::keyword_fn;
             if (function && list_.first_on_line(token)) {
