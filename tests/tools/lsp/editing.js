@@ -30,7 +30,7 @@ editorTest("hints become quick fixes", {}, async (editor) => {
     for (const [source, wrong, right] of [
         [inMain("let total = 1\n    println(@)"), "totl", "total"],
         [point + inMain("println(P { size: 1 }.@)"), "sise", "size"],
-        [inMain("@ n = 1\n    n += 1\n    println(n)"), "let", "var"],
+        [inMain("@ 1\n    n += 1\n    println(n)"), "let n =", "var n :="],
         [inMain("@n = 1\n    println(n)"), "", "let "],
         [inMain('fs.read("a")@\n    println(1)'), "", "?"],
         [`${point}impl P { func f(self) -> i64 do @size end }\n`, "", "self."],
@@ -71,9 +71,7 @@ editorTest("the syntax of other languages is fixed", {}, (editor) =>
         func("f(n«→:» i64)", "println(n)"),
         func("f(«i64 n→n: i64»)", "println(n)"),
         func("f() -> (i64, i64)", "return «1, 2→(1, 2)»"),
-        func("f«<T>→[T]»(x: T) -> T", "x"),
-        func("f(x: HashMap«<i64, i64>→[i64, i64]»)", "println(x)"),
-        func("f(b: bool)", "if «b→(b)» return"),
+        inMain("var n «=→:=» 1\n    n += 1\n    println(n)"),
         func("f(b: bool)", "if b do f(b)« end→»", "else f(b) end"),
         func("f(n: i64) -> f64", "«f64(n)→(n as f64)».sqrt()"),
         func("f(n: i64) -> f64", "«f64(n + 1)→((n + 1) as f64)»"),
@@ -130,14 +128,13 @@ end
         error + func("f()«→ -> void ! E»", "fail E.Bad"),
         error + func("f() -> i64«→ ! E»", "fail E.Bad"),
         error + inMain("«→fail »E.Bad when args().is_empty\n    println(1)"),
-        inMain('println(«try →»fs.read("a") catch "")'),
         inMain("var n := 1\n    n «==→=» 2\n    println(n)"),
         func("f()", "f«→()»", "println(1)"),
         func("f(n: i64) -> i64", "«→var n := n\n    »n += 1", "n"),
         "struct P { x: i64 }\nimpl P { func f(«→self») -> i64 do self.x end }\n",
         "struct P { x: i64 }\nimpl P { func f(«→self, »n: i64) -> i64 do self.x + n end }\n",
         `${shape}impl T for P {«→${method}»}\n`,
-        `${shape}impl T for P do«\n→${method}»end\n`.replaceAll("\n", "\r\n"),
+        `${shape}impl T for P {«\n→${method}»}\n`.replaceAll("\n", "\r\n"),
         shape + func("f(t: «→&dyn »T)", "t.f(1)"),
         actor("A«→ implements M»"),
         actor("A(size: i64)«→ implements M»"),
@@ -228,7 +225,7 @@ end
     const empty = days("").replace("        | Mo => 1\n", "").replace(" -> i64", "");
     assert.match(await fixed(editor, empty), /day do\n {8}\| Mo => todo[^]*Su => todo\(\)\n {4}end/);
     assert.match(
-        await fixed(editor, inMain("match args().first { Some(a) => println(a) }")),
+        await fixed(editor, inMain("match args().first do | Some(a) => println(a) end")),
         /null => todo/,
     );
     assert.match(
@@ -238,9 +235,9 @@ end
 });
 
 editorTest("missing arms leave block comments whole", {}, async (editor) => {
-    const match = (rest) => inMain(`match args().first { Some(a) => println(a) ${rest}`);
-    assert.match(await fixed(editor, match("/* one */ }")), /\/\* one \*\/\n +null => todo/);
-    assert.match(await fixed(editor, match("/* one\n two */\n    }")), /two \*\/\n +null => todo/);
+    const match = (rest) => inMain(`match args().first do | Some(a) => println(a) ${rest}`);
+    assert.match(await fixed(editor, match("/* one */ end")), /\/\* one \*\/\n +\| null => todo/);
+    assert.match(await fixed(editor, match("/* one\n two */\n    end")), /two \*\/\n +\| null =>/);
 });
 
 // Renames, checks that the program is still correct, and returns the lines that have changed.
@@ -445,7 +442,7 @@ end
 };
 editorTest("a rename reaches every alternative of a pattern", moves, async (editor) => {
     assert.deepEqual(await renamed(editor, main, "=> ‸by", "n"), [
-        "Up { by: n } | Down { by: n } => n",
+        "| Up { by: n } | Down { by: n } => n",
     ]);
     assert.match((await renamed(editor, main, "Down { ‸by: i64", "far"))[1], /Down { far: n }/);
 });

@@ -206,9 +206,10 @@ std::optional<Fix> make_mutable(driver::Workspace& program, Diagnostic const& pr
     source::SourceFile const& file = program.sources()[name->file];
     Tokens const tokens{file};
     std::uint32_t const declared = tokens.first_from(name->begin);
-    if (tokens.kind(declared - 1) == TokenKind::keyword_let) {
+    std::uint32_t const equal = find_on_line(tokens, declared, TokenKind::equal);
+    if (tokens.kind(declared - 1) == TokenKind::keyword_let && equal != no_token) {
         return Fix{fmt::format("Declare `{}` with `var`", tokens.text(declared)),
-                   {{tokens.span(declared - 1), "var"}}};
+                   {{tokens.span(declared - 1), "var"}, {tokens.span(equal), ":="}}};
     }
     // After `list.push(1)` or `point.x = 1`, the author may expect the caller to see the change.
     std::uint32_t const next = tokens.first_from(problem.span.begin) + 1;
