@@ -21,7 +21,7 @@ async function freePort() {
 
 // Writes the to-do list to todos.jan, and returns its process once that responds.
 async function startTodoList(port) {
-  fs.writeFileSync("todos.jan", codeBlock("grain Todos") + codeBlock("http.serve"));
+  fs.writeFileSync("todos.jan", codeBlock("grain Todos") + codeBlock("http.listen"));
   const todos = await start(`echo 0; exec janusc run todos.jan -- --port ${port} --key "$(head -c 32 /dev/urandom | base64)"`);
   while (!await fetch(`http://127.0.0.1:${port}`).catch(() => false));
   return todos;

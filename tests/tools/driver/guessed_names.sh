@@ -23,7 +23,8 @@ func main() do
 end
 END
     "$janusc" check main.jan >output 2>&1 && fail "accepted: $1${3:-}"
-    grep 'help:' output | grep -qF -- "$2" || fail "$1${3:-} lacks the help $2: $(cat output)"
+    grep 'help:' output | grep -F -- "$2" >/dev/null ||
+        fail "$1${3:-} lacks the help $2: $(cat output)"
 }
 
 while IFS='#' read -r code help; do
