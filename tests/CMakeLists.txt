@@ -53,6 +53,8 @@ if(NOT JANUS_SANITIZE_TRANSPILER)
 endif()
 target_include_directories(janus_test_main PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}/harness")
 target_link_libraries(janus_test_main PUBLIC Catch2::Catch2)
+# clang reports `__COUNTER__` as an extension, even inside of Catch2's macros.
+target_compile_options(janus_test_main PUBLIC $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
 
 # janus_add_test_program(<target> <label> <source>...): builds an executable with Catch2. Each test
 # case becomes a separate CTest test.

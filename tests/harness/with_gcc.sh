@@ -11,4 +11,4 @@ while shift && (($# > 0)); do
     *) arguments+=("$1") ;;
     esac
 done
-exec g++ "${arguments[@]}" -Wno-subobject-linkage -Wno-restrict -ffold-simple-inlines
+exec g++ "${arguments[@]}" -Wno-subobject-linkage -ffold-simple-inlines

@@ -26,7 +26,7 @@ foreach(golden IN LISTS goldens)
   string(REPLACE ".jan.cpp" "" name "${name}")
   set(test "${JANUS_TEST_PREFIX}golden/${name} compiles")
   add_test(NAME "${test}" COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only
-    -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Werror
+    -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wno-unused-private-field -Werror
     -I "${folder}" -I "${JANUS_INCLUDE_FOLDER}" "${golden}")
   set_tests_properties("${test}" PROPERTIES LABELS golden TIMEOUT 300)
 endforeach()

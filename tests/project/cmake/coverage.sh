@@ -3,8 +3,7 @@
 set -eu
 . "$TEST_FOLDER/run_project.sh"
 
-version="$("$CXX_COMPILER" -dumpversion)"
-gcov="gcov-${version%%.*}"
+gcov="$(dirname "$CXX_COMPILER")/gcov"
 if [[ "$("$CXX_COMPILER" --version)" != *"Free Software Foundation"* ]] ||
     ! command -v "$gcov" >/dev/null; then
     echo "skipped: this needs g++ and $gcov"

@@ -512,17 +512,17 @@ private:
 
     bool inner_comments(std::uint32_t next, bool after_token)
     {
-        bool any = false;
+        bool has_comments = false;
         while (comment_before(next)) {
             out_ += after_token ? " " : "";
             put_comment();
             out_ += after_token ? "" : " ";
-            any = true;
+            has_comments = true;
         }
-        if (any && after_token) {
+        if (has_comments && after_token) {
             out_ += ' ';
         }
-        return any;
+        return has_comments;
     }
 
     void trailing_comments(std::uint32_t line_end)

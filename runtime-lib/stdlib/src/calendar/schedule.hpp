@@ -14,7 +14,11 @@
 #include <cstdint>
 #include <string_view>
 
+// Debian 12's Abseil includes <ciso646>, which warns since C++20.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wcpp"
 #include <absl/time/internal/cctz/include/cctz/time_zone.h>
+#pragma GCC diagnostic pop
 
 #include <janus/result.hpp>
 #include <janus/values/errors/decode_error.hpp>

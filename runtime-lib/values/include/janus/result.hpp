@@ -57,6 +57,9 @@ template <class E, class U> E to_error(U&& from)
 std::source_location place_in_program(std::source_location where, std::source_location here,
                                       std::string_view header);
 
+template <class T>
+concept DefaultConstructible = __is_constructible(T);
+
 } // namespace detail
 
 /// Holds a value or an error. `E` is a generated error type, the open type `Error`, or `AskError`.
@@ -71,7 +74,7 @@ public:
 
     /// Creates a successful result with a default value.
     Result()
-        requires(__is_constructible(value_type))
+        requires detail::DefaultConstructible<value_type>
     = default;
     /// Creates a successful result that holds `value`.
     Result(value_type const& value) : content_(std::in_place_index<0>, value) {}

@@ -19,9 +19,9 @@ template <class T> bool is_aligned(T const& object)
 }
 
 struct alignas(256) Wide {
-    Wide() : was_aligned(is_aligned(*this)) {}
+    Wide() { was_aligned = is_aligned(*this); }
 
-    bool was_aligned;
+    bool was_aligned = false;
 };
 
 bool was_aligned(Wide const& object)

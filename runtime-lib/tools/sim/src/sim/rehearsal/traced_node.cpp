@@ -219,7 +219,8 @@ void WorkflowTracer::continue_from(Traces traces, Rows const& rows)
 {
     for (auto& [key, trace] : traces) {
         Instance& instance = instances_[key];
-        StoreRow const& row = StoredGrain(key).row_in(rows);
+        StoredGrain const grain(key);
+        StoreRow const& row = grain.row_in(rows);
         instance.trace = std::move(trace);
         instance.stored = workflow_in(row);
         instance.last_post = posts_in(row).clock;
