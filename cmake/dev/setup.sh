@@ -91,7 +91,25 @@ require_package_lists() { # PACKAGE...
         fail "apt does not know some packages. Run 'apt-get update' as root, then this command." 2
 }
 
+# Stops if the program is installed and older than OLDEST. Missing programs are reported elsewhere.
+require_version() { # PROGRAM OLDEST VERSION-OPTION
+    [[ "$("$1" "$3" 2>/dev/null)" =~ ([0-9]+)\.([0-9]+) ]] || return 0
+    local major="${BASH_REMATCH[1]}" minor="${BASH_REMATCH[2]}"
+    ((major < ${2%.*} || (major == ${2%.*} && minor < ${2#*.}))) || return 0
+    say "Janus needs $1 ${2%.0} or later, but $(command -v "$1") is version $major.$minor."
+    say "On Debian 12, install micromamba (https://mamba.readthedocs.io), and then run:"
+    fail "sudo env \"PATH=\$PATH\" $root/cmake/dev/toolchain.sh" 2
+}
+
+# g++ is checked even for a build with clang, because clang uses its standard library.
+require_toolchain() {
+    require_version g++ 16.0 -dumpfullversion
+    require_version cmake 4.4 --version
+    [[ " ${packages[*]} " != *" nodejs "* ]] || require_version node 26.0 --version
+}
+
 set_up() {
+    require_toolchain
     if ! command -v dpkg-query >/dev/null; then
         if ! command -v cmake >/dev/null || ! command -v ninja >/dev/null; then
             print_package_list
@@ -121,6 +139,8 @@ set_up() {
         say "The packages could not be installed. Run this command as root:"
         fail "${apt[*]}" 2
     fi
+    hash -r
+    require_toolchain # apt may have installed old versions.
 }
 
 # Installs what the given presets need. Those with sanitizers need more than the others.

@@ -75,6 +75,23 @@ OFFERED="$unversioned libcatch2-dev" expect 2 " libboost-dev " demo
 OFFERED="$unversioned libcatch2-dev" expect 2 " libcatch2-dev clang" demo
 OFFERED="" expect 2 "Run 'apt-get update' as root" demo
 
+# A tool that is too old is reported before apt runs. Only the tests of CI need Node.js.
+fake() { printf '#!/bin/bash\necho "%s"\n' "$2" >"$tools/$1" && chmod +x "$tools/$1"; }
+fake g++ 12.2.0
+expect 2 "needs g++ 16 or later, but $tools/g++ is version 12.2" demo
+fake g++ 16.1.0
+for version in 3.25.1 4.3.9; do
+    fake cmake "cmake version $version"
+    expect 2 "cmake/dev/toolchain.sh" demo
+done
+fake node v18.20.4
+for version in 4.4.0 4.10.0 5.0.0; do
+    fake cmake "cmake version $version"
+    expect 2 "$line" demo
+done
+expect 2 "needs node 26 or later" test citus
+rm "$tools"/{g++,cmake,node}
+
 # A system without apt gets a list.
 rm "$tools/dpkg-query"
 expect 2 "your system's equivalents of these packages: gcc clang" demo
