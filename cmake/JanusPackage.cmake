@@ -21,13 +21,14 @@ set(CPACK_PROJECT_CONFIG_FILE "${package_files}/PackagingEnvironment.cmake")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 # dpkg-shlibdeps finds the libraries that janusc loads. Those listed here are needed to build
-# programs.
+# programs. g++ has no minimum version, because Debian 12 gets g++ 16 from dev/toolchain.sh, which
+# dpkg does not know. That compiler still needs the C library's headers, which Debian's g++ brings.
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS "g++ (>= 4:12), libssl-dev, libsqlite3-dev, zlib1g-dev, \
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "g++, libssl-dev, libsqlite3-dev, zlib1g-dev, \
 libabsl-dev, libre2-dev, libargon2-dev, \
 libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev | libboost-dev (>= 1.81)")
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "clang-22, mold, libpq5, libzstd-dev, tzdata")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "cmake, gdb, bash-completion")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "cmake (>= 4.4), gdb, bash-completion")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 foreach(script postinst prerm)
   configure_file("${package_files}/${script}.in" "${PROJECT_BINARY_DIR}/package/${script}" @ONLY)

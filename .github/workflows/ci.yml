@@ -56,9 +56,10 @@ jobs:
           key: ccache-${{ matrix.build }}${{ matrix.part }}-${{ github.sha }}
           restore-keys: ccache-${{ matrix.build }}${{ matrix.part }}-
       - uses: mamba-org/setup-micromamba@v3
-        if: matrix.build != 'ci'
         with:
           init-shell: none
+      - name: Install g++, CMake and Node.js
+        run: cmake/dev/toolchain.sh
       - name: Run the steps of .ci/run with the compiler cache
         if: matrix.build == 'ci'
         run: ./dev test --ci

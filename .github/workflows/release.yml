@@ -24,6 +24,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - name: Install g++, CMake and Node.js
+        run: cmake/dev/toolchain.sh
       - name: Make the packages, and use each in a bare Debian
         run: ./dev test release
       - name: Check that the packages have the version of the tag

@@ -130,11 +130,12 @@ test_citus() { # SCENARIO...
 
 test_release() {
     packages+=(debootstrap)
-    command -v micromamba >/dev/null || fail "test release: actionlint needs micromamba" 2
+    command -v micromamba >/dev/null || fail "test release: micromamba is needed" 2
     command_package
     create_environment "$root/build/actionlint" actionlint=1.7.12 &&
         "$root/build/actionlint/bin/actionlint" "$root"/.github/workflows/*.yml &&
-        as_root bash "$root/tests/project/cmake/bare_debian.sh" "$root/build/package"
+        as_root bash "$root/tests/project/cmake/bare_debian.sh" "$root/build/package" \
+            "$(command -v micromamba)"
 }
 
 command_test() {
