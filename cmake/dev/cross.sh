@@ -58,13 +58,17 @@ test_arm() { # CTEST-ARGUMENT...
     local folder="$root/build/arm" status=0 fallback lists=()
     # qemu turns vfork into fork, so posix_spawn cannot report that a program is missing.
     local needs_vfork='a program that does not exist has failed to start'
-    packages+=(g++-aarch64-linux-gnu qemu-user)
+    command -v micromamba >/dev/null || fail "test arm: micromamba is needed" 2
+    packages+=(gcc-aarch64-linux-gnu libc6-dev-arm64-cross qemu-user)
     set_up
+    mkdir -p "$cross_folder"
+    create_environment "$cross_folder/gcc" --no-deps lib{gcc,stdcxx}-devel_linux-aarch64=16 ||
+        return 1
     build dev janusc && unpack_arm_libraries || return 1
     for fallback in OFF ON; do
         say "configuring build/arm with JANUS_POSIX_FALLBACK=$fallback"
         configure_cross arm -DJANUS_TEST_FOLDERS=runtime -DJANUS_PRECOMPILE=ON \
-            -DJANUS_POSIX_FALLBACK="$fallback" || return 1
+            -DJANUS_GCC=aarch64-linux-gnu-gcc -DJANUS_POSIX_FALLBACK="$fallback" || return 1
         run_ninja "$folder" runtime_tests demo || return 1
         { printf '%s\n' "runtime/$needs_vfork" 'in (admin|api|net)_tests: .*' &&
             grep '^runtime/' "$root/tests/long_tests.txt"; } >"$folder/not_in_qemu.txt"
