@@ -1,4 +1,4 @@
-# `./dev test newest`: builds and tests with the newest compilers and libraries of conda-forge.
+# `./dev test newest`: builds and tests with the newest libraries and clang of conda-forge.
 # Sourced by `dev`.
 #
 #   build/newest-tools   the downloaded packages; remove this folder to get later releases
@@ -8,8 +8,8 @@
 # The lower bounds keep the solver from choosing an old release to settle a conflict.
 newest_libraries=('gxx>=16' 'clangxx>=23' 'libboost-devel>=1.91' 'fmt>=12' 'cli11>=2.7' 'catch2>=3'
     'openssl>=4' tomlplusplus libsqlite zlib libabseil re2)
-# These packages depend on OpenSSL 3, so they need an environment of their own.
-newest_programs=('cmake>=4' ninja libpq)
+# libpq depends on OpenSSL 3, so it needs an environment of its own.
+newest_programs=(libpq)
 
 # create_environment FOLDER PACKAGE...: does nothing if FOLDER was made from the same list.
 create_environment() {
@@ -53,20 +53,17 @@ configure_newest() {
 
 # Creates the environments, puts them on the PATH, and configures both builds.
 prepare_newest() {
-    local tools="$root/build/newest-tools" system_gcc
+    local tools="$root/build/newest-tools"
     create_environment "$tools/libraries" "${newest_libraries[@]}" &&
         create_environment "$tools/programs" "${newest_programs[@]}" &&
         collect_headers "$tools" || return 1
-    # The g++ of conda-forge lacks libbacktrace, which the tests of crash reports need.
-    system_gcc="$(command -v g++)" || fail "test newest: the system's g++ is needed" 2
-    export JANUS_TEST_SYSTEM_PATH="$PATH"
     export PATH="$tools/libraries/bin:$tools/programs/bin:$PATH"
     # The tests that configure projects of their own must find the same libraries.
     export CMAKE_PREFIX_PATH="$tools/libraries:$tools/headers" LIBRARY_PATH="$tools/headers/lib"
     # The OpenSSL, SQLite and RE2 packages of conda-forge have no static libraries.
     export JANUS_TEST_NO_STATIC_LIBRARIES=1
     configure_newest newest -DCMAKE_CXX_COMPILER="$tools/libraries/bin/g++" \
-        -DCMAKE_CXX_FLAGS_RELEASE='-O2 -DNDEBUG' -DJANUS_PRECOMPILE=ON -DJANUS_GCC="$system_gcc" \
+        -DCMAKE_CXX_FLAGS_RELEASE='-O2 -DNDEBUG' -DJANUS_PRECOMPILE=ON \
         -DJANUS_QUICK_COMPILER="$tools/libraries/bin/clang++" \
         -DJANUS_TEST_PREFIX=newest/ -DJANUS_TEST_OPTIMISED='runtime_.*|.*_tests|run_[0-9]+' &&
         configure_newest newest-clang -DCMAKE_CXX_COMPILER="$tools/libraries/bin/clang++" \
