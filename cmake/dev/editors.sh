@@ -49,9 +49,9 @@ build_helix() {
 
 build_vscode() {
     local folder="$editors_work/vscode"
-    command -v npm >/dev/null &&
-        node -e 'process.exit(+(parseInt(process.versions.node) < 20))' ||
-        fail "editors: the extension for VS Code is built with Node 20 or later, and npm" 2
+    command -v npm >/dev/null ||
+        fail "editors: the extension for VS Code is built with Node.js 26 or later, and npm" 2
+    require_version node 26.0 --version
     mkdir -p "$folder"
     cp "$editors"/vscode/* "$root/LICENSE" "$folder"
     (cd "$folder" && quietly "$folder.log" npm install --ignore-scripts --no-audit --no-fund &&
@@ -83,11 +83,11 @@ test_editors() { # CTEST-ARGUMENT...
         create_environment "$tools/oldest-gdb" gdb=14.2 &&
         create_environment "$tools/emacs" emacs=30.2 &&
         create_environment "$tools/vscode" code-server=4.114.0 || return 1
-    # The environment of code-server has a recent Node.
-    export PATH="$root/build/dev/bin:$tools/vscode/bin:$PATH" JANUS_EDITOR_TOOLS="$tools"
     quietly "$tools/npm.log" npm install --ignore-scripts --prefix "$tools" \
-        vscode-textmate@9.4.0 vscode-oniguruma@2.0.1 &&
+        vscode-textmate@9.4.1 vscode-oniguruma@2.0.1 &&
         command_editors && build dev janus_installed || return 1
+    # code-server works only with the older Node.js of its own environment.
+    export PATH="$root/build/dev/bin:$tools/vscode/bin:$PATH" JANUS_EDITOR_TOOLS="$tools"
     JANUS_EDITORS="$editors_out" ctest --test-dir "$root/build/dev" -C editors -L editors \
         --output-on-failure --no-tests=error -j "$jobs" "$@"
 }
