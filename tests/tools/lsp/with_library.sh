@@ -12,7 +12,7 @@ mkdir -p "$2"
     [[ ! -e $2/installed ]] || exit 0
     rm -rf "$NODE_PATH"
     timeout 120 npm install --silent --ignore-scripts --no-audit --prefix "$2" \
-        $library@3.17.5 vscode-languageserver-textdocument@1.0.12 && touch "$2/installed"
+        $library@3.18.7 vscode-languageserver-textdocument@1.0.16 && touch "$2/installed"
 ) 9>"$2/lock" || { echo "skipped: needs nodejs, and npm to install $library" && exit 77; }
 
 work=$(mktemp -d)
