@@ -42,7 +42,6 @@ prepare_clients() {
     sides=(janus stored)
     ! install_npm_peers "$build/views-packages" @colyseus/{core@0.18.17,ws-transport@0.18.4} \
         @colyseus/schema@5.0.34 express@5.1.0 @colyseus/sdk@0.18.4 || sides+=(colyseus)
-    provide_new_node 2>/dev/null || give_up "the viewers need Node 22 or later, or micromamba"
     # A module finds its packages only in the folders above it.
     cp "$here"/views/*.mjs . && ln -s "$NODE_PATH" node_modules
     "$build/bin/janusc" api javascript "$here/views/room.jan" >api.mjs

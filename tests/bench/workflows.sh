@@ -21,7 +21,7 @@ ulimit -n "$(ulimit -H -n)"
 has_postgresql() { [[ -d data ]] || postgresql start; }
 has_peers() {
     install_npm_peers "$packages" "${restate_packages[@]}" @dbos-inc/dbos-sdk@5.3.0 \
-        @temporalio/{client,workflow,worker}@1.28.0 && provide_new_node
+        @temporalio/{client,workflow,worker}@1.28.0
 }
 has_temporal() {
     [[ -d $packages/temporal ]] || micromamba create --quiet --yes --prefix "$packages/temporal" \

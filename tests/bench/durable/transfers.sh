@@ -25,7 +25,7 @@ engines=(SQLite)
 peers=()
 if install_npm_peers "${builds[now]}/durable-packages" "${restate_packages[@]}" \
     @dbos-inc/dbos-sdk@4.27.6 @dbos-inc/postgres-datasource@4.24.16; then
-    ! provide_new_node || peers+=(Restate)
+    peers+=(Restate)
     [[ ! -d data ]] || peers+=("DBOS, two transactions" "DBOS, one transaction")
 fi
 

@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
 # Compares the durable counter on one node with SQLite to the same service on Cloudflare's workerd
-# and on Restate. Both come from npm. Restate's SDK needs Node 22 or later, which micromamba fetches
-# from conda-forge. The peers listen on fixed ports of the loopback interface. The table shows each
-# system with the number of connections at which it was fastest.
+# and on Restate. Both come from npm. The peers listen on fixed ports of the loopback interface. The
+# table shows each system with the number of connections at which it was fastest.
 #   peers.sh BUILD [--against OLDER] [--rounds N] [--json FILE]
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/counter.sh" "$@"
@@ -14,8 +13,7 @@ connection_counts=(24 96 768)
 peers=()
 if install_npm_peers "${builds[now]}/service-packages" workerd@1.20261211.1 \
     "${restate_packages[@]}"; then
-    peers=(workerd)
-    ! provide_new_node || peers+=(restate)
+    peers=(workerd restate)
 fi
 
 post() { curl --silent --fail --output /dev/null -X POST "http://127.0.0.1:$1" "${@:2}"; }

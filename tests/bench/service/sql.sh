@@ -24,7 +24,6 @@ export DATABASE="postgresql:///postgres?user=janus&host=$work"
 sides=(janus)
 start_node janus env -u JANUS_NODE ./service >janus.port
 if install_npm_peers "${builds[now]}/service-packages" pg@8.23.1; then
-    provide_new_node 2>/dev/null || true
     echo "Node $(node --version)"
     sides+=(node)
     start_node node env NODE_ENV=production node --max-semi-space-size=64 "$here/sql.js" >node.port

@@ -1,6 +1,5 @@
 // The dashboard's report counts the clients of a node that has no admin port, also those that came
 // before the first report.
-const WebSocket = require("ws");
 const { assert, follow, generate, service, start, tests } = require("./harness");
 
 tests({
@@ -8,7 +7,7 @@ tests({
     const { connect } = await import(generate("javascript", service, "api.mjs"));
     const node = (words) => start(`exec api_clients_service --cluster tables --store tables.db ${words} 0`);
     const b = await node("--node b");
-    const api = connect(`http://127.0.0.1:${b.ports[0]}/api`, { token: "ann", WebSocket });
+    const api = connect(`http://127.0.0.1:${b.ports[0]}/api`, { token: "ann" });
     for (const number of [1, 2]) await follow(api.Counter("seen", number).total()).until(({ status }) => status === "live");
     const a = await node("--node a --admin 127.0.0.1:0");
     await a.says("dashboard: open");

@@ -3,8 +3,6 @@ const fs = require("node:fs");
 const { execFileSync } = require("node:child_process");
 const programs = require("../net/programs");
 
-globalThis.crypto ??= require("node:crypto").webcrypto; // Node.js 18 lacks the global.
-
 // Writes the result of `janusc api FORM SOURCE` to a file, and returns its absolute path.
 function generate(form, source, file) {
   fs.writeFileSync(file, execFileSync("janusc", ["api", form, source]));

@@ -1,6 +1,5 @@
 // Plays in the room of docs/guides/rooms.md with the generated client.
 const fs = require("node:fs");
-const WebSocket = require("ws");
 const { assert, follow, generate, plain, run, start, tests } = require("./harness");
 const { freePort } = require("./guide");
 
@@ -17,7 +16,7 @@ tests({
     await start(`echo 0; exec janusc run --store memory field.jan -- ${port}`);
     while (!await fetch(`http://127.0.0.1:${port}`).catch(() => false));
 
-    const [ann, bob] = ["ann", "bob"].map((token) => connect(`http://127.0.0.1:${port}/api`, { token, WebSocket }));
+    const [ann, bob] = ["ann", "bob"].map((token) => connect(`http://127.0.0.1:${port}/api`, { token }));
     assert.equal(ann.Field(7).steer({ dx: 1, dy: 0 }), false);
     const anns = follow(ann.Field(7).near()), bobs = follow(bob.Field(7).near());
     await bobs.until(({ value }) => value?.ann && value.bob);
