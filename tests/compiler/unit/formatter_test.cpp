@@ -197,7 +197,8 @@ TEST_CASE("a keyword that names a field has no effect on the layout", "[formatte
 
 TEST_CASE("what does not parse is left alone", "[formatter]")
 {
-    CHECK(format("let   = 5\n") == "let   = 5\n");
+    ParsedText const broken("let   = 5\n");
+    CHECK(!janus::syntax::format(broken.file, broken.module));
     CHECK(format("").empty());
     CHECK(format("\n\n").empty());
     CHECK(format("let x = 1") == "let x = 1\n");

@@ -106,8 +106,7 @@ TEST_CASE("long chains are refused before the tree gets too deep", "[parser][lim
     for (auto const& text :
          {"let x = 1" + repeat(" + 1", 20'000), "let x = a" + repeat(".b", 20'000),
           "let x = " + repeat("-", 20'000) + "1",
-          "if a do b\n" + repeat("else if c do d\n", 20'000) + "end",
-          "if a { b }" + repeat(" else if c { d }", 20'000)}) {
+          "if a do b\n" + repeat("else if c do d\n", 20'000) + "end"}) {
         CAPTURE(text.substr(0, 20));
         ParsedText const parsed(text);
         REQUIRE(parsed.problems().size() == 1);

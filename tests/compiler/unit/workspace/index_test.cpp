@@ -45,7 +45,7 @@ TEST_CASE("index: names lead to their definitions, also after these have moved")
     CHECK(at_end_of("main.jan", "{largest").starts_with("tools.jan: largest[T"));
     CHECK(at_end_of("main.jan", "inferred(limit") == "main.jan: limit = square(12)");
     CHECK(at_end_of("main.jan", "pause(doubled").starts_with("main.jan: doubled = twice"));
-    CHECK(at_end_of("bank.jan", "reply.send(count") == "bank.jan: count = start");
+    CHECK(at_end_of("bank.jan", "reply.send(count") == "bank.jan: count := start");
     CHECK(at_end_of("bank.jan", "| Deposit") == "bank.jan: Deposit { amount: i64 },");
     CHECK(at_end_of("tools.jan", "var best: ?T").starts_with("tools.jan: T: Ord]"));
 }
@@ -82,7 +82,7 @@ TEST_CASE("index: an unfinished line keeps its receiver and the rest of its func
         REQUIRE(site);
         CHECK(to_string(site->type) == "Point");
         CHECK(defined_at(project, "main.jan", project.offset_of("main.jan", "point.shift(3)")) ==
-              "main.jan: point = Point { x: 1, y: 2 }");
+              "main.jan: point := Point { x: 1, y: 2 }");
     }
 }
 
