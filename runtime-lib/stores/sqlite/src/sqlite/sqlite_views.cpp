@@ -369,14 +369,18 @@ private:
     ViewResult execute(GrainView const& view, UpdateSchema update)
     {
         SqliteDialect dialect;
-        std::vector<SchemaObject> existing;
-        SqliteStatement objects(*connection_, dialect.select_schema_objects(view).c_str());
-        while (objects.step()) {
-            existing.push_back({objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
-        }
-        objects.reset();
+        // Whether the present view is outdated depends on the unfilled columns.
+        auto const find_changes = [&] {
+            std::vector<SchemaObject> existing;
+            SqliteStatement objects(*connection_, dialect.select_schema_objects(view).c_str());
+            while (objects.step()) {
+                existing.push_back(
+                    {objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
+            }
+            return schema_changes(view, dialect, existing, update);
+        };
         // Without the indexes, the search for each unfilled column would read the whole table.
-        for (std::string const& change : schema_changes(view, dialect, existing, update)) {
+        for (std::string const& change : find_changes()) {
             if (change.starts_with("CREATE INDEX")) {
                 connection_->run(change.c_str());
             }
@@ -388,7 +392,7 @@ private:
                 dialect.unfilled_columns.push_back(column.name);
             }
         }
-        for (std::string const& change : schema_changes(view, dialect, existing, update)) {
+        for (std::string const& change : find_changes()) {
             connection_->run(change.c_str());
         }
         return {StoreStatus::done};
