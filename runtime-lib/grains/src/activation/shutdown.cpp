@@ -15,6 +15,7 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "actor/cancellation.hpp"
+#include "commit/store_gate.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
@@ -263,6 +264,7 @@ bool abandon_unstored_work(GrainHost& host)
     std::vector<Cell*> cells;
     host.for_each_cell([&](Cell& cell) { cells.push_back(&cell); });
     bool const has_retries = host.outage().has_retries();
+    bool is_store_away = has_retries || host.outage().is_silent;
     std::size_t grains = 0;
     std::size_t messages = 0;
     std::string example;
@@ -278,6 +280,9 @@ bool abandon_unstored_work(GrainHost& host)
         if (example.empty() && (is_unstored || waiting != 0)) {
             example = grain.text();
         }
+        // A frozen server fails no request, and a short drain ends before a heartbeat is overdue.
+        is_store_away |=
+            is_unstored && grain.store_gate().load().stalled_time(grain.now()) >= milliseconds(500);
         grains += is_unstored ? 1 : 0;
         messages += waiting;
         if (is_retrying) {
@@ -290,9 +295,8 @@ bool abandon_unstored_work(GrainHost& host)
             fmt::format("the program ends while {}. Grains that could not store "
                         "their state: {}; messages that were not handled: {}. {} is affected, for "
                         "example. Increase --drain to wait longer",
-                        has_retries || host.outage().is_silent
-                            ? "the store is away"
-                            : "grains wait for a lease or for other grains",
+                        is_store_away ? "the store is away"
+                                      : "grains wait for a lease or for other grains",
                         grains, messages, example));
     }
     return !example.empty();
