@@ -263,7 +263,7 @@ private:
     }
 
     /// Recognises foreign statements and declarations, such as `unless x do`, `until x do`,
-    /// `try { … } catch (e) { … }`, `match x with` and `public func f()`.
+    /// `try { … } catch (e) { … }` and `match x with`.
     [[nodiscard]] std::optional<Diagnostic> foreign_block() const
     {
         auto const first = line();
@@ -280,15 +280,6 @@ private:
         }
         if (word == "cond" && kind(at_) == T::keyword_do) {
             return not_janus(first, first, "write `if … do … else if … do … end`");
-        }
-        if (word == "defmodule" && on_line(T::keyword_do)) {
-            return not_janus(first, first,
-                             "every file is already a module; remove `defmodule` and its `end`");
-        }
-        if (word == "type" && kind(at_) == T::keyword_struct) {
-            std::string const head = fmt::format("struct {}", text(at_ - 1, at_ - 1));
-            return not_janus(first, at_, fmt::format("write `{}`", head))
-                .fix({{span(first, at_), head}});
         }
         bool const binding = kind(first) == T::keyword_let || kind(first) == T::keyword_var;
         if (kind(at_) == T::keyword_else && binding) {
@@ -308,19 +299,8 @@ private:
         if (at_ > 0 && kind(first) == T::keyword_match && kind(at_ - 1) == T::keyword_with) {
             return not_janus(at_ - 1, at_ - 1, "write `do`", "do");
         }
-        if (word == "import" && kind(at_) == T::dot && kind(at_ + 1) == T::brace_open) {
-            return not_janus(first, first, "import individual names with `use`", "use");
-        }
-        if (kind(at_) == T::colon && at_ > first && kind(at_ - 1) == T::paren_close &&
-            (kind(first) == T::keyword_func || kind(first + 1) == T::keyword_func)) {
-            return not_janus(at_, at_, "write the return type after `->`", " ->");
-        }
         if (text(at_, at_) == "elif" || text(at_, at_) == "elsif") {
             return not_janus(at_, at_, "write `else if`", "else if");
-        }
-        if (text(at_, at_) == "extends") {
-            return not_janus(at_, at_,
-                             "Janus has no inheritance; write `impl Trait for Type { … }`");
         }
         if (auto const last = at_ - (at_ == first ? 2 : 1);
             kind(at_) == T::keyword_else && kind(last) == T::keyword_end) {
@@ -330,6 +310,34 @@ private:
                 .suggest("remove it, because `else` comes before the `end`")
                 .fix({{end, ""}}, "remove this `end`")
                 .at(span(at_, at_), "`else` has no `if`");
+        }
+        return foreign_declaration();
+    }
+
+    /// `class Dog {`, `def f():` and `public func f()`.
+    [[nodiscard]] std::optional<Diagnostic> foreign_declaration() const
+    {
+        auto const first = line();
+        std::string const word = text(first, first);
+        if (word == "defmodule" && on_line(T::keyword_do)) {
+            return not_janus(first, first,
+                             "every file is already a module; remove `defmodule` and its `end`");
+        }
+        if (word == "type" && kind(at_) == T::keyword_struct) {
+            std::string const head = fmt::format("struct {}", text(at_ - 1, at_ - 1));
+            return not_janus(first, at_, fmt::format("write `{}`", head))
+                .fix({{span(first, at_), head}});
+        }
+        if (word == "import" && kind(at_) == T::dot && kind(at_ + 1) == T::brace_open) {
+            return not_janus(first, first, "import individual names with `use`", "use");
+        }
+        if (kind(at_) == T::colon && at_ > first && kind(at_ - 1) == T::paren_close &&
+            (kind(first) == T::keyword_func || kind(first + 1) == T::keyword_func)) {
+            return not_janus(at_, at_, "write the return type after `->`", " ->");
+        }
+        if (text(at_, at_) == "extends") {
+            return not_janus(at_, at_,
+                             "Janus has no inheritance; write `impl Trait for Type { … }`");
         }
         if (word == "class") {
             return not_janus(first, first, "write `struct Name { field: Type }`, or an `actor`");
