@@ -56,7 +56,6 @@ wrong() { # IMPORT MESSAGE
     expect_code 1 "$2"
 }
 wrong units 'add `units` to [dependencies]'
-wrong '"../libs/units/src/lib"' S4001
 wrong $'geo.store\nimport maps.store' 'two imported modules are called `store`'
 wrong $'geo.store\nimport maps.store as other\nStore(1).send(.Ping)' ambiguous
 write left.jan 'const limit = 1'

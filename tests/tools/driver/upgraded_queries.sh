@@ -19,10 +19,10 @@ grain $3(owner: String) implements Msg with Storage do
 end
 func main() -> !void do
     match args() do
-        [owner, to] => $3(owner).ask(.Move { to })?
-        ["stay"] => cluster.run()
-        [owner] => $3(owner).ask(.Forget)?
-        _ => do
+        | [owner, to] => $3(owner).ask(.Move { to })?
+        | ["stay"] => cluster.run()
+        | [owner] => $3(owner).ask(.Forget)?
+        | _ => do
             var page := $3.by_city(from: "", limit: 2)?
             while not page.is_empty do
                 print(page.map(|row| row.owner + row.city).join(" "), ";")

@@ -22,9 +22,9 @@ grain $3(name: String) implements CardMsg with Storage do
 end
 func main() -> !void do
     match args() do
-        ["add", name] => println($3(name).ask(.Add)?)
-        ["forget", name] => $3(name).ask(.Forget)?
-        _ => println($3.all(limit: 3)?, $3.all(after: "c", limit: null)?)
+        | ["add", name] => println($3(name).ask(.Add)?)
+        | ["forget", name] => $3(name).ask(.Forget)?
+        | _ => println($3.all(limit: 3)?, $3.all(after: "c", limit: null)?)
     end
 end
 TEXT

@@ -357,7 +357,7 @@ renamed '.Declined.bank: is new and has no default' \
     's/i64 \}/i64, bank: i64 }/; s/code: input/&, bank: 1/'
 renamed ': is gone, and `order.Charge` is new' 's/Payment/Charge/; 1i error Another { Rare }'
 renamed ': has lost a case to `order.Unused`' 's/, Expired//; s/Never/&, Expired/'
-renamed ': can no longer be stored' 's/Expired/&, Later { retry: func() }/'
+renamed ': can no longer be stored' 's/Expired/&, Later { retry: fn() }/'
 safe '^$' 's/Payment/Charge/; 1i @name("order.Payment")'
 safe '^$' 's/Declined/Refused/; 1s/Refused/@was("Declined") &/'
 safe '^$' '/Unused/d; s/, Expired//'

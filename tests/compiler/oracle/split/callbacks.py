@@ -2,7 +2,7 @@
 
 import re
 
-from writer import Layer, block
+from writer import Layer, block, members
 
 # The holes of these patterns are: <a> and <items>, a changeable `T` and a list of them; <b>, any
 # `T`; <n> and <ns>, a changeable number and a list of them; <xs>, any list of numbers; <f>, a
@@ -55,7 +55,7 @@ EFFECTS = [*WITHOUT_VARIABLES, "level = (level * 2 + <k>) % 100", "marks[0] += <
            "marks.push(<k>) when marks.len < 5", "marks = [<k>, marks[0]]", "calls += 1"]
 
 TRAITS = [
-    "trait Change " + block(
+    "trait Change " + members(
         "func change(&mut self, by: i64) -> i64",
         "func change_twice(&mut self, by: i64) -> i64 do self.change(by) - self.change(1) end"),
     "trait Read { func read(self) -> i64 }",
@@ -108,7 +108,7 @@ def offer_named(writer, layer, text):
 
 def impl(trait, subject, signature, *body):
     generics = f"[T: {trait}]" if subject.endswith("[T]") else ""
-    return f"impl{generics} {trait} for {subject} " + block(f"func {signature} " + block(*body))
+    return f"impl{generics} {trait} for {subject} " + members(f"func {signature} " + block(*body))
 
 
 class Callbacks:
@@ -240,7 +240,7 @@ def declare_work(callbacks):
     elif writer.chance(35):
         body = Body(callbacks, a=["self.first"], b=["b", "self.rest[0]"], items=["self.rest"],
                     **places)
-        text = f"impl{generics} Store[T] " + block(function("work(self, b: T", body))
+        text = f"impl{generics} Store[T] " + members(function("work(self, b: T", body))
         call = "store.work(<b>"
     else:
         body = Body(callbacks, a=["a"], b=["b", "items[0]"], items=["items"], **places)

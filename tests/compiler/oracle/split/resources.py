@@ -7,7 +7,7 @@ The programs look only between statements, because the language leaves open when
 import dataclasses
 
 from callbacks import impl, offer_named
-from writer import Layer, block
+from writer import Layer, block, members
 
 OBSERVE = 'println("live ", live_resources())'
 
@@ -48,7 +48,7 @@ UPSTREAM = [
     f"func inspect[T](value: T) do {OBSERVE} end",
     "func consume[T](value: T, other: T) " + block("var own := value", "own = other", OBSERVE),
 ]
-PAIR_METHODS = "impl[T] Pair[T] " + block(
+PAIR_METHODS = "impl[T] Pair[T] " + members(
     "func shift(self, item: T) " + block("self.right = self.left", "self.left = item"),
     "func with_left(self, item: T) -> Pair[T] do Pair { left: item, right: self.right } end")
 

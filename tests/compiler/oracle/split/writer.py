@@ -18,6 +18,10 @@ def block(*statements):
     return "do\n" + textwrap.indent("\n".join(filter(None, statements)), "    ") + "\nend"
 
 
+def members(*declarations):
+    return "{\n" + textwrap.indent("\n".join(declarations), "    ") + "\n}"
+
+
 class Writer:
     def __init__(self, seed):
         self.random = random.Random(seed)

@@ -11,6 +11,8 @@ add_link_options(-ffast-math LINKER:--as-needed)
 
 # The host names nothing in these two libraries.
 add_library(archive STATIC unrelated.cpp)
+# clang-tidy does not know the options with which g++ compiles a scanned file.
+set_source_files_properties(unrelated.cpp PROPERTIES CXX_SCAN_FOR_MODULES OFF)
 janus_add_sources(archive SOURCES archived.jan)
 add_library(shared SHARED)
 janus_add_sources(shared SOURCES loaded.jan)
