@@ -15,7 +15,6 @@
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
 #include "actor/cancellation.hpp"
-#include "commit/store_gate.hpp"
 #include "message/mailbox/receiving.hpp"
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
@@ -280,12 +279,10 @@ bool abandon_unstored_work(GrainHost& host)
         if (example.empty() && (is_unstored || waiting != 0)) {
             example = grain.text();
         }
-        // A frozen server fails no request, and a short drain ends before a heartbeat is overdue.
-        is_store_away |=
-            is_unstored && grain.store_gate().load().stalled_time(grain.now()) >= milliseconds(500);
         grains += is_unstored ? 1 : 0;
         messages += waiting;
         if (is_retrying) {
+            is_store_away = true; // A frozen server's writes fail only when the store is closed.
             commits->stop_retrying(AskError{AskError::StorageFailed{.maybe_committed = true}});
         }
     }
