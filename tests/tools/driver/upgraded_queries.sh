@@ -25,7 +25,7 @@ func main() -> !void do
         | _ => do
             var page := $3.by_city(from: "", limit: 2)?
             while not page.is_empty do
-                print(page.map(|row| row.owner + row.city).join(" "), ";")
+                print(page.map(|row| row.owner ++ row.city).join(" "), ";")
                 page = $3.by_city(from: "", limit: 2, after: page[page.len - 1])?
             end
         end
