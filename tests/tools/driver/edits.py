@@ -114,7 +114,7 @@ def kinds_of_edits(project):
         "a private function": (edit("base", "^pub func weigh", r"func helper#() do end\n\g<0>"),
                                "base", "base"),
         "a private constant": (edit("base", rf"FIRST = {NUMBER}", "FIRST = #"), "base", "base"),
-        "a private variable": (edit("base", rf"second = {NUMBER}", "second = #"), "base", "base"),
+        "a private variable": (edit("base", rf"second := {NUMBER}", "second := #"), "base", "base"),
         "a private text": (edit("base", rf'THIRD = "{NUMBER}', 'THIRD = "#'), "base", "base"),
     }
 

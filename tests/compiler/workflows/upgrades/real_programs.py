@@ -143,8 +143,8 @@ def compare_verdicts(releases, store, old, plans):
 
 def driver(histories):
     arms = "".join(f'        | "{each.name}" => {each.name}(id)\n' for each in histories)
-    rows = " ++ ".join(f"{each.name}.by_status(.Stuck)?.map(|row| (row.id, row.error))"
-                       for each in histories)
+    rows = " ++ ".join(f"{each.name}.by_status(.Stuck, limit: null)?"
+                       ".map(|row| (row.id, row.error))" for each in histories)
     text = Path(__file__).with_name("real_programs.jan").read_text()
     return text.replace("        // ARMS\n", arms).replace("[] // ROWS", rows)
 
