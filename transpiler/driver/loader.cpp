@@ -486,6 +486,8 @@ private:
                                             "the packages that its own janus.toml names",
                                             package->name));
             }
+        } else if (!semantics::library_of(wanted).empty()) {
+            problem.suggest(fmt::format("write `std.{}` for the standard library", wanted));
         } else {
             Place const place = places(importer).front();
             auto const path = [&](char const* ending) {

@@ -51,6 +51,7 @@ constexpr auto guesses = std::to_array<Guess>({
     {"`do` and the body", {T::paren_close, T::identifier, any}, "write `->` before the type"},
     {"`in`", {any, T::keyword_do, any}, "write `for x in xs do`"},
     {"", {any, T::brace_open, T::bar}, "write a closure as `|x| …`, as in `xs.map(|x| x + 1)`"},
+    {"", {T::keyword_catch, T::keyword_do, T::bar}, "write `catch |e| do`"},
     {"", {any, T::keyword_do, T::bar}, "write a closure as `|x| do … end`, inside the `(…)`"},
     {"an expression", {T::bar, T::newline, any}, "write `|x| do` or `catch |e| do`"},
     {"`do`", {any, T::brace_open, any}, "a block is written `do … end`"},

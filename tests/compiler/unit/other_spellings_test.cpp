@@ -58,6 +58,7 @@ auto const spellings = std::vector<Spelling>{
     {"select do\n  timeout(1) => f()\nend", "`do … end`"},
     {"for xs do |x|\n  f(x)\nend", "`for x in xs do`"},
     {"f() catch e do g(e) end", "`catch |e|`"},
+    {"f() catch do |e| g(e) end", "`catch |e| do`"},
     {"f() or do |e|\n  g(e)\nend", "`catch |e| do`"},
     {"let y = try f()", "`call()?`"},
     {"let y = !x", "write `not`"},

@@ -109,6 +109,17 @@ _ = time_now_millis()#`time.millis()`
 _ = vector_create(1)#`xs.push(value)`
 _ = mem.default_allocator()#allocator
 END
+while IFS='#' read -r code help; do refused "$code" "$help"; done <<'END'
+match 1 do | 1 => {}, | _ => println(1) end#`do end`
+xs.each(|x| {})#`do end`
+fs.write("a", "b") catch {}#`do end`
+defer {}#`do end`
+_ = text.to_int() or |e| 0#`catch |e|
+_ = Channel[i64?].new(1)#`?T`
+_ = json.decode[i64?](text)#`?T`
+_ = xs.len as i32?#`?T`
+END
+refused '' '`std.math`' 'import math'
 refused '' '`i64 ! Oops`' 'error Oops { Bad }; func f() -> Oops!i64 do 1 end'
 refused '' '`Filter ! Oops`' 'error Oops { Bad }; func f() -> Oops!Filter do .All end'
 refused '' '`String`' 'func f(text: []u8) do end'

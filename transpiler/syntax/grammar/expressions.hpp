@@ -335,11 +335,13 @@ struct suffix : seq<check<suffix_ahead>, sor<call_suffix, plain_suffix>> {};
 struct simple;
 
 struct error_name : seq<tok<T::bar>, name, tok<T::bar>> {};
+// In `catch do |e| f(e) end`, the handler would be a closure that nothing calls.
 template <bool Head>
 struct catch_tail
     : node<K::catch_handler, at<nl, tok<T::keyword_catch>>, nl, tok<T::keyword_catch>,
            need<expect_expression,
-                sor<seq<error_name, sor<block, simple>>, block, expression_in<Head>>>> {};
+                seq<not_at<tok<T::keyword_do>, tok<T::bar>>,
+                    sor<seq<error_name, sor<block, simple>>, block, expression_in<Head>>>>> {};
 
 struct context_operand : node<K::expression, nested<primary<true>, star<suffix>>> {};
 struct need_context : need<expect_expression, context_operand> {};

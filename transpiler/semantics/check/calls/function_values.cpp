@@ -232,7 +232,9 @@ TypeRef FunctionValues::not_a_type(ast::IndexArgument const& argument)
         return types().unknown(name->name.text, name->span);
     }
     if (argument.value) {
-        report(Code::S2001, argument.value->span, "expected a type, found a value");
+        bool const is_optional = argument.value->kind == ast::ExprKind::propagate;
+        report(diagnostic(Code::S2001, argument.value->span, "expected a type, found a value")
+                   .suggest(is_optional ? "an optional type is written `?T`" : ""));
     }
     return environment_.error_type();
 }

@@ -280,6 +280,9 @@ Expr* Errors::propagated(Expr* operand, Span span)
     if (type->kind != TypeKind::result && type->kind != TypeKind::option) {
         auto problem = diagnostic(Code::S0005, span,
                                   "`?` needs an error union or an option, found {}", show(type));
+        if (operand->kind == ExprKind::convert) {
+            problem.suggest("remove the `?`; an optional type is written `?T`");
+        }
         explain_enlist(problem, *operand, "?");
         return fail(std::move(problem));
     }

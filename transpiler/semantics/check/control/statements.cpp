@@ -411,6 +411,10 @@ Want Statements::want_of_body(TypeRef result) const
 
 Expr* Statements::as_statement(ast::Expr const* syntax, Want want, DroppedValue::Place place)
 {
+    if (auto const* const map = ast::get_if<ast::Table>(syntax); map && map->entries.empty()) {
+        return fail(diagnostic(Code::S2001, syntax->span, "`{{}}` is an empty map, not a block")
+                        .suggest("write `do end`"));
+    }
     Expr* value = parts_.expressions.value_or_effect(syntax, want, nullptr);
     if (want == Want::outcome) {
         value = propagate_failure(value);

@@ -293,7 +293,13 @@ Expr* Operators::logical(ast::Binary const& expression)
     bool const conjunction = expression.op == ast::BinaryOp::and_;
     auto* made = node<Logical>(conjunction ? ExprKind::and_ : ExprKind::or_, expression.span,
                                scalar(TypeKind::boolean));
-    made->left = boolean(expression.left);
+    Expr* const left = check(expression.left, made->type);
+    if (!conjunction && resolve(left->type)->kind == TypeKind::result) {
+        return fail(
+            diagnostic(Code::S2001, left->span, "`or` needs a `bool`, found {}", show(left->type))
+                .suggest("handle the error with `catch |e| …`, or pass it on with `?`"));
+    }
+    made->left = coerce(left, made->type);
     // A null test on the left narrows the right operand, as in `o != null and o.key > 3`.
     std::size_t const tested = body_.null_tests.mark();
     parts_.narrowing.apply_null_tests(expression.left, conjunction);

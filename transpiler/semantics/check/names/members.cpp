@@ -334,6 +334,13 @@ void Members::suggest_member(Diagnostic& problem, Expr const& base, ast::Name na
 
 Expr* Members::index(ast::Index const& expression, TypeRef expected)
 {
+    for (ast::IndexArgument const& argument : expression.arguments) {
+        if (argument.value && argument.value->kind == ast::ExprKind::propagate &&
+            parts_.lookup.path_symbol(expression.base).is_type()) {
+            return fail(diagnostic(Code::S2001, argument.value->span, "`?` is not valid in a type")
+                            .suggest("an optional type is written `?T`"));
+        }
+    }
     if (Expr* made = parts_.function_values.instantiated(expression)) {
         return made;
     }
