@@ -30,9 +30,9 @@ lists = re.findall(r"\\b\(([a-z_|]+)\)", " ".join(patterns_in(textmate)))
 highlights = (EDITORS / "tree-sitter-janus/queries/highlights.scm").read_text()
 highlighted = {
     "the TextMate grammar": {word for words in lists for word in words.split("|")},
-    # tree-sitter has nodes for the three literals.
+    # tree-sitter has nodes for the three literals and for `pub`.
     "highlights.scm": set(re.findall(r'"([a-z_]+)"', highlights)) - {"self"}
-    | {"true", "false", "null"},
+    | {"true", "false", "null", "pub"},
 }
 problems = [
     f"{grammar} {'lacks' if word in keywords else 'has the unknown'} keyword `{word}`"

@@ -70,7 +70,7 @@
   "actor" "enum" "error" "flags" "grain" "impl" "message" "namespace" "struct" "supervisor" "trait"
   "type"
 ] @keyword.type
-["comptime" "dyn" "extern" "mut" "pub" "shared" "unique"] @keyword.modifier
+["comptime" "dyn" "extern" "mut" "shared" "unique" (visibility)] @keyword.modifier
 ["fn" "func"] @keyword.function
 ["graft" "import" "module" "use"] @keyword.import
 ["and" "as" "in" "not" "or"] @keyword.operator

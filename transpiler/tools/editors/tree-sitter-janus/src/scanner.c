@@ -385,8 +385,8 @@ bool tree_sitter_janus_external_scanner_scan(void* state, TSLexer* lexer, bool c
     if (valid[ARGUMENT_COMMA] && accept(lexer, ',')) {
         lexer->mark_end(lexer);
         skip_to_code(lexer);
-        return is_in(read_word(lexer), " node ") && at_any(lexer, ":") &&
-               emit(lexer, ARGUMENT_COMMA);
+        read_word(lexer);
+        return at_any(lexer, ":") && emit(lexer, ARGUMENT_COMMA);
     }
     return false;
 }
