@@ -79,6 +79,14 @@ def check_tools(shell, engine, table, json_type):
         sql(f"UPDATE {table} SET indexed_fields = CAST({new_fields} AS {json_type}) WHERE {rows}")
         expect_output(f"queries.Account [3]: {problem} `city`", *VERIFY, code=1)
 
+    def check_unfilled(rows):
+        """SQLite's view learns of unfilled rows only when the program starts."""
+        query = f"SELECT count(city) FROM accounts WHERE {rows}"
+        if engine == "sqlite":
+            expect_equal(sql(query), "0")
+        else:
+            expect_output("accounts.city is not filled yet", *shell, input=query, code=3)
+
     def check_backfill():
         expect_output('AccountRow { number: 6, city: "Rome", visits: 1 }', *program(OLD), "read")
         expect_equal(sql("SELECT number FROM accounts WHERE city = 'Bern'"), "3")
@@ -88,7 +96,7 @@ def check_tools(shell, engine, table, json_type):
     Path("store.dump").write_text(run("janusc", "state", "dump") + "\n")
     run("janusc", "state", "set", "queries.Account", 3, "city", '"Bern"')
     run("janusc", "state", "rm", "queries.Account", 6)
-    expect_equal(sql("SELECT count(*) FROM accounts WHERE city LIKE 'Rom%'"), "0")
+    check_unfilled("city LIKE 'Rom%'")
     expect_output("1 restored", "janusc", "state", "restore", "store.dump")
     check_backfill()
 
@@ -98,7 +106,7 @@ def check_tools(shell, engine, table, json_type):
 
     accounts = "type = 'queries.Account' AND indexed_fields <> '{}'"
     sql(f"UPDATE {table} SET indexed_fields = NULL, plain_fields = NULL WHERE {accounts}")
-    expect_equal(sql("SELECT count(*) FROM accounts"), "0")
+    check_unfilled("true")
     check_backfill()
 
     script = run("janusc", "schema", "sql", engine, OLD)
