@@ -237,7 +237,8 @@ end
 editorTest("missing arms leave block comments whole", {}, async (editor) => {
     const match = (rest) => inMain(`match args().first do | Some(a) => println(a) ${rest}`);
     assert.match(await fixed(editor, match("/* one */ end")), /\/\* one \*\/\n +\| null => todo/);
-    assert.match(await fixed(editor, match("/* one\n two */\n    end")), /two \*\/\n +\| null =>/);
+    const twoLines = match("/* one\n two */\n    end");
+    assert.match(await fixed(editor, twoLines), /two \*\/\n +\| null => todo/);
 });
 
 // Renames, checks that the program is still correct, and returns the lines that have changed.
