@@ -426,7 +426,8 @@ void ModelSession::commit(StoreWrite write, Committed done)
                 if (result.status == StoreStatus::done) {
                     model_.written(model_.server_of(node_), one, owner_);
                 }
-                if (notify_ && leaves_candidate(one)) {
+                bool const has_retired = !model_.server_of(node_).rows.tables().retired.empty();
+                if (notify_ && (leaves_candidate(one) || has_retired)) {
                     std::exchange(notify_, nullptr)();
                 }
             };
@@ -548,6 +549,30 @@ bool ModelSession::try_notify_once(std::function<void()> notify)
 {
     notify_ = std::move(notify);
     return true;
+}
+
+void ModelSession::read_entries(EntryQuery query, EntriesRead done)
+{
+    submit({model_.shards_.part_of(query.grain), query.grain}, std::move(done),
+           [query](Store& rows, EntriesRead const& report) {
+               rows.features().tables->read_entries(query, report);
+           });
+}
+
+void ModelSession::list_tables(StoreKey grain, TablesListed done)
+{
+    submit({model_.shards_.part_of(grain), grain}, std::move(done),
+           [grain](Store& rows, TablesListed const& report) {
+               rows.features().tables->list_tables(grain, report);
+           });
+}
+
+void ModelSession::purge_entries(std::size_t limit, EntriesPurged done)
+{
+    submit({.part = ModelShards::all_shards, .is_write = true}, std::move(done),
+           [limit](Store& rows, EntriesPurged const& report) {
+               rows.features().tables->purge_entries(limit, report);
+           });
 }
 
 // -- The faults of a session

@@ -6,6 +6,7 @@
 
 #include "sim/database/model_store.hpp"
 #include "store/purging.hpp"
+#include "store/tables.hpp"
 
 namespace janus::detail {
 
@@ -79,7 +80,8 @@ private:
 class ModelSession final : public Store,
                            public StoreViews,
                            public StoreTimelines,
-                           public StorePurging {
+                           public StorePurging,
+                           public StoreTables {
 public:
     /// Names one of a node's two connections.
     enum class Connection : std::uint8_t { rows, members };
@@ -129,9 +131,12 @@ public:
     void edit(RowEdit change, Committed done) override;
     bool try_notify_once(std::function<void()> notify) override;
     Timestamp deleted_logical_time() const override;
+    void read_entries(EntryQuery query, EntriesRead done) override;
+    void list_tables(StoreKey grain, TablesListed done) override;
+    void purge_entries(std::size_t limit, EntriesPurged done) override;
     StoreFeatures features() override
     {
-        return {.views = this, .timelines = this, .purging = this};
+        return {.views = this, .timelines = this, .purging = this, .tables = this};
     }
     bool is_shared() const override { return false; }
     std::uint64_t owner() const override { return owner_; }

@@ -8,11 +8,25 @@
 
 namespace janus::detail {
 
+namespace {
+
+// Replaces the elements of `target` whose grains `is_chosen` accepts with those of `source`.
+template <class Value, class Predicate>
+void copy_grains(std::map<StoreKey, Value> const& source, std::map<StoreKey, Value>& target,
+                 Predicate const& is_chosen)
+{
+    std::erase_if(target, is_chosen);
+    std::ranges::copy_if(source, std::inserter(target, target.end()), is_chosen);
+}
+
+} // namespace
+
 // -- ModelServer
 
 void ModelServer::restore(Snapshot snapshot)
 {
     rows.all() = std::move(snapshot.rows);
+    rows.tables() = std::move(snapshot.entries);
     table = std::move(snapshot.table);
 }
 
@@ -283,8 +297,8 @@ void ModelStore::promote_standby_of(std::size_t worker)
         return part != ModelShards::coordinator && shards_.worker_of(part) == worker;
     };
     std::optional<MissingStandby> const standby = std::exchange(missing_standbys_[worker], {});
-    std::erase_if(rows(), is_on_worker);
-    std::ranges::copy_if(standby->snapshot.rows, std::inserter(rows(), rows().end()), is_on_worker);
+    copy_grains(standby->snapshot.rows, rows(), is_on_worker);
+    copy_grains(standby->snapshot.entries.live, tables().live, is_on_worker);
 }
 
 std::optional<ModelStore::MissingStandby>& ModelStore::missing_standby_of(ModelShards::Part part)
@@ -298,8 +312,11 @@ void ModelStore::promote(ModelServer::Snapshot standby)
     auto const is_on_worker = [this](auto const& row) {
         return shards_.part_of(row.first) != ModelShards::coordinator;
     };
-    std::erase_if(standby.rows, is_on_worker);
-    std::ranges::copy_if(rows(), std::inserter(standby.rows, standby.rows.end()), is_on_worker);
+    copy_grains(rows(), standby.rows, is_on_worker);
+    copy_grains(tables().live, standby.entries.live, is_on_worker);
+    if (shards_.count() != 0) {
+        standby.entries.retired = tables().retired; // the coordinator has no entries
+    }
     primary_.restore(std::move(standby));
     // A timeline may also decrease, because each standby numbers its own.
     ++failovers_;

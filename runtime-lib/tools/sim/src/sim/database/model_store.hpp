@@ -33,11 +33,11 @@ inline constexpr PlantedBug splits_group{"splits_group", PlantedBug::always};
 inline constexpr PlantedBug hides_lost_commits{"hides_lost_commits", PlantedBug::always};
 } // namespace bugs
 
-/// ModelServer holds the data of one simulated database server: the rows of the grains and the
-/// membership table.
+/// ModelServer holds the data of one simulated database server: the rows of the grains, the entries
+/// of their tables, and the membership table.
 class ModelServer {
 public:
-    /// Holds everything except the rows.
+    /// Holds everything except the rows and the entries.
     struct Table {
         struct Row {
             Heartbeat heartbeat;
@@ -54,10 +54,11 @@ public:
     /// Holds what a standby has received.
     struct Snapshot {
         std::map<StoreKey, StoreRow> rows;
+        MemoryTables entries;
         Table table;
     };
 
-    Snapshot snapshot() { return {rows.all(), table}; }
+    Snapshot snapshot() { return {rows.all(), rows.tables(), table}; }
     void restore(Snapshot snapshot);
     /// Runs one transaction on the membership table. `now` is the time on the server's clock.
     TableResult exchange(TableRequest const& request, Duration now);
@@ -309,6 +310,7 @@ public:
     bool is_split_off(NodeId member) const;
     std::size_t failovers() const noexcept { return failovers_; }
     std::map<StoreKey, StoreRow>& rows() { return primary_.rows.all(); }
+    MemoryTables& tables() { return primary_.rows.tables(); }
     /// Returns the rows that the last asynchronous failover has left to the isolated nodes.
     std::map<StoreKey, StoreRow>& rows_of_former_primary() { return old_primary_.rows.all(); }
     MembershipView const& membership() const noexcept { return primary_.table.membership; }
