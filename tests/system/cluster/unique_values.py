@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 
 from nodes import ANY_PORT, Node, configure, fetch
 from postgresql import Server
-from processes import Skip, attempt, run, wait_until
+from processes import Skip, run, wait_until
 from processes import expect, expect_equal, expect_output
 
 PLAIN, OLD, NEW = (Path(folder, "users.jan") for folder in ("plain", "old", "new"))
@@ -79,13 +79,21 @@ def check_duplicates(store):
     new.drain()
 
 
-def check_upgrade_and_rollback(unique_indexes):
-    """The oldest member maintains the schema, so that task passes through both versions."""
+def check_upgrade_and_rollback(valid_indexes, all_indexes):
+    """The oldest member maintains the schema, so that task passes through both versions.
+
+    Members change the schema in the background. An index that PostgreSQL is dropping is no longer
+    valid but still refuses duplicates, so a drop has ended only when the index is gone.
+    """
+    # The index must exist first, because only its drop shows that node a has checked the schema.
+    new = App("building", NEW)
+    wait_until(valid_indexes, "the index is built, now that the duplicate is gone")
+    new.drain()
     a, b = App("a", OLD), App("b", OLD)
-    expect_equal(unique_indexes(), "")
+    wait_until(lambda: not all_indexes(), "the old nodes have dropped the index")
     c = App("c", NEW)
-    wait_until(unique_indexes, "the first new node has built the index")
-    built = unique_indexes()
+    wait_until(valid_indexes, "the first new node has built the index")
+    built = valid_indexes()
     a.drain()
     # Some of these grains live on each node.
     outcomes = {c.rename(user, "bob") for user in range(10, 30)}
@@ -97,9 +105,9 @@ def check_upgrade_and_rollback(unique_indexes):
 
     d = App("d", OLD)
     expect_equal(d.rename(7, "di"), "done")
-    expect_equal(unique_indexes(), built)
+    expect_equal(valid_indexes(), built)
     c.drain()
-    wait_until(lambda: not unique_indexes(), "the old version has dropped the index")
+    wait_until(lambda: not all_indexes(), "the old version has dropped the index")
     expect_equal(d.get("count", name="bob"), "1")
     expect_equal(d.rename(8, "cy"), "done")
     expect_equal(d.get("rename", user=8), "done")
@@ -116,14 +124,16 @@ def check_restored_duplicate():
     new.await_log("another grain has its unique value")
     expect_output("has the same `name` as", *VERIFY, code=1)
     run(*set_name(5, "eva"))
+    wait_until(lambda: new.get("count", name="eva") != "NotReady", "the changed row is filled")
     expect_equal(new.get("count", name="eva"), "1")
     new.drain()
 
 
-def check_store(store, shell, query):
+def check_store(store, shell, index_query, is_valid):
     configure(store=store)
     check_duplicates(store)
-    check_upgrade_and_rollback(lambda: attempt(*shell, input=query).stdout.strip())
+    check_upgrade_and_rollback(lambda: run(*shell, input=f"{index_query} AND {is_valid}"),
+                               lambda: run(*shell, input=index_query))
     check_restored_duplicate()
 
 
@@ -132,7 +142,8 @@ if not shutil.which("sqlite3"):
 save_versions()
 check_schema_diff()
 sqlite = ["sqlite3", "-bail", "-cmd", ".timeout 10000", "users.db"]
-check_store("users.db", sqlite, "SELECT name FROM sqlite_master WHERE name GLOB 'janus_*_u'")
+indexes = "SELECT name FROM sqlite_master WHERE name GLOB 'janus_*_u'"
+check_store("users.db", sqlite, indexes, "true")
 server = Server().create().start()
-valid = "SELECT indexrelid FROM pg_index WHERE indisvalid AND indexrelid::regclass::text ~ '_u$'"
-check_store(server.url(), server.psql(), valid)
+indexes = "SELECT indexrelid FROM pg_index WHERE indexrelid::regclass::text ~ '_u$'"
+check_store(server.url(), server.psql(), indexes, "indisvalid")
