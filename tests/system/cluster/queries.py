@@ -80,12 +80,8 @@ def check_tools(shell, engine, table, json_type):
         expect_output(f"queries.Account [3]: {problem} `city`", *VERIFY, code=1)
 
     def check_unfilled(rows):
-        """SQLite's view learns of unfilled rows only when the program starts."""
         query = f"SELECT count(city) FROM accounts WHERE {rows}"
-        if engine == "sqlite":
-            expect_equal(sql(query), "0")
-        else:
-            expect_output("accounts.city is not filled yet", *shell, input=query, code=3)
+        expect_output("is not filled yet", *shell, input=query, code=None)
 
     def check_backfill():
         expect_output('AccountRow { number: 6, city: "Rome", visits: 1 }', *program(OLD), "read")
@@ -96,7 +92,7 @@ def check_tools(shell, engine, table, json_type):
     Path("store.dump").write_text(run("janusc", "state", "dump") + "\n")
     run("janusc", "state", "set", "queries.Account", 3, "city", '"Bern"')
     run("janusc", "state", "rm", "queries.Account", 6)
-    check_unfilled("city LIKE 'Rom%'")
+    check_unfilled("city = 'Bern'")
     expect_output("1 restored", "janusc", "state", "restore", "store.dump")
     check_backfill()
 

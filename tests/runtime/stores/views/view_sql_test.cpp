@@ -549,6 +549,45 @@ TEMPLATE_TEST_CASE("a view shows a plain column in the rows of a version that in
           "cy\n");
 }
 
+// A tool writes no columns, and an older version writes only some.
+TEMPLATE_TEST_CASE("a report fails instead of missing a row that has become unfilled",
+                   "[store][query]", SqliteClient, PostgresqlClient)
+{
+    TestType client;
+    auto const store = client.open();
+    update_schema(*store);
+    put(*store, "ann", fields_with(1));
+    janus::StoreColumns const unfilled =
+        GENERATE(janus::StoreColumns(), columns_with("bob", {}, old_accounts));
+    put(*store, next_write(*store, "bob", unfilled));
+    for (char const* const report :
+         {"SELECT owner FROM accounts WHERE serial = '2'",
+          "SELECT count(*) FROM accounts WHERE ratio > 1", "SELECT max(since) FROM accounts",
+          "SELECT serial FROM accounts ORDER BY owner DESC LIMIT 1",
+          "SELECT b.owner FROM accounts a JOIN accounts b ON b.ratio > a.balance",
+          "SELECT b.owner FROM (SELECT 1 AS n) a LEFT JOIN accounts b ON b.ratio > n"}) {
+        CAPTURE(report);
+        CHECK_THROWS(client.sql(report));
+    }
+    put(*store, "bob", fields_with(2));
+    CHECK(client.sql("SELECT owner FROM accounts WHERE serial = '2'") == "bob\n");
+}
+
+TEMPLATE_TEST_CASE("a report reads the columns that a row has while its backfill is pending",
+                   "[store][query]", SqliteClient, PostgresqlClient)
+{
+    // This version has the balance as a plain column, which the next one indexes.
+    static constexpr janus::GrainView unindexed{accounts.type, accounts.name, 1,
+                                                old_accounts.columns};
+    TestType client;
+    auto const store = client.open();
+    put(*store,
+        next_write(*store, "ann", columns_with("ann", {{balance, std::int64_t{5}}}, unindexed)));
+    update_schema(*store);
+    CHECK(client.sql("SELECT CAST(sum(balance) AS text) FROM accounts") == "5\n");
+    CHECK_THROWS(client.sql("SELECT serial FROM accounts"));
+}
+
 TEMPLATE_TEST_CASE("the schema follows the program, and spares the objects of others",
                    "[store][query]", SqliteClient, PostgresqlClient)
 {

@@ -234,10 +234,21 @@ ViewStatement ViewSql::find_unready(SelectPage const& page) const
 }
 
 // Only with a condition on the mark does SQLite always search the index of the incomplete rows.
-std::string ViewSql::find_unfilled(ViewColumn const& column) const
+std::string ViewSql::find_unfilled(std::vector<ViewColumn> const& columns,
+                                   std::string_view result) const
 {
-    std::string const search = fmt::format("SELECT 1 FROM {} WHERE {} AND {} IS NULL AND {}",
-                                           table(), is_incomplete(), json_of(column), mark());
+    Terms members;
+    for (ViewColumn const& column : columns) {
+        // The view never reads the cut copy that an index may have of a text in the key.
+        std::string const name = json_name(view_, column);
+        IndexField const field = column.type == ColumnType::real
+                                     ? index_field_of(view_, column)
+                                     : IndexField{column.type, name, computed_name(column, name)};
+        members.push_back(dialect_.first_member(paths_of(field), "->"));
+    }
+    std::string const search =
+        fmt::format("SELECT {} FROM {} WHERE {} AND ({} IS NULL) AND {}", result, table(),
+                    is_incomplete(), fmt::join(members, " IS NULL OR "), mark());
     return fmt::format("{0} IS NULL UNION ALL {0} = '{1}' LIMIT 1", search, failed_mark_value);
 }
 
@@ -469,18 +480,36 @@ std::vector<SqlIndex> ViewSql::indexes() const
     return all;
 }
 
+// Returns the FROM of SQLite's view, which fails if a row lacks one of the `unchecked` columns. A
+// search in an index never meets that row, and SQLite would evaluate a subquery in WHERE only for
+// the rows that it finds. The check therefore selects one row in an outer loop, where CROSS JOIN
+// keeps it. SQLite knows that a rowid is unique, so the indexes still provide an order.
+std::string ViewSql::guarded_rows(std::vector<ViewColumn> const& unchecked) const
+{
+    std::string const failure =
+        fmt::format(fmt::runtime(dialect_.phrases.failure),
+                    quote_sql(fmt::format("a row of {} is not filled yet", view_.name), '\''));
+    return fmt::format("(SELECT 1 FROM {0} WHERE rowid = coalesce(({1}), (SELECT min(rowid) FROM "
+                       "{0})))\nCROSS JOIN (SELECT * FROM {0} WHERE {2})",
+                       table(), find_unfilled(unchecked, failure), is_in_view());
+}
+
 // The indexes serve the regular rows, and the others are normally few. PostgreSQL uses the indexes
-// for a join or an order only if the first part of the union has no WHERE of its own. SQLite would
-// use none in an aggregate over a union.
+// for a join or an order only if the first part of the union has no WHERE of its own. For an
+// aggregate over a union, SQLite would compute even the columns that the report does not read.
 std::string ViewSql::view_definition() const
 {
     bool const is_union = !dialect_.phrases.indexes_whole_text;
     auto const& unfilled = dialect_.unfilled_columns;
     Terms names, regular, irregular;
+    std::vector<ViewColumn> unchecked;
     for (ViewColumn const& column : view_.columns) {
         if (column.type != ColumnType::opaque) {
             bool const is_checked = !is_union && (is_plain(view_, column) ||
                                                   std::ranges::count(unfilled, column.name) != 0);
+            if (!is_checked) {
+                unchecked.push_back(column);
+            }
             names.push_back(quote_sql(column.name, '"'));
             irregular.push_back(checked_value_of(column));
             regular.push_back(fmt::format(
@@ -488,10 +517,11 @@ std::string ViewSql::view_definition() const
         }
     }
     if (names.empty() || !is_union) { // The subquery makes the view read-only.
-        return fmt::format("SELECT {}\nFROM (SELECT * FROM {} WHERE {}) g",
-                           names.empty() ? "NULL AS grain"
-                                         : fmt::to_string(fmt::join(regular, ",\n    ")),
-                           table(), unfilled.empty() ? is_in_view() : is_not_hidden());
+        return fmt::format(
+            "SELECT {}\nFROM {} g",
+            names.empty() ? "NULL AS grain" : fmt::to_string(fmt::join(regular, ",\n    ")),
+            unchecked.empty() ? fmt::format("(SELECT * FROM {} WHERE {})", table(), is_not_hidden())
+                              : guarded_rows(unchecked));
     }
     return fmt::format(
         "SELECT {0}\nFROM (SELECT {1},\n    {4} AND {5} <> 1 AS \"@shown\" FROM {3}\n"

@@ -82,8 +82,9 @@ public:
     virtual std::vector<std::string> create_view_guarded(GrainView const& view) const = 0;
 
     SqlPhrases const phrases;
-    /// Without a union, a view checks an indexed column only if it is among these, which some rows
-    /// lack. No index serves a checked column, so the view is replaced after the backfill.
+    /// Without a union, the whole view fails while a row lacks an indexed column. These columns are
+    /// checked in each row instead, so that the others can be read during a backfill. No index
+    /// serves a checked column, so the view is replaced after the backfill.
     std::vector<std::string_view> unfilled_columns;
 
 protected:
@@ -123,8 +124,10 @@ public:
     /// Returns a statement that yields the rows with which `BuildUniqueIndex` is refused.
     ViewStatement find_duplicates(ViewIndex const& index) const;
 
-    /// Returns a statement that yields a row if some grain lacks the column.
-    std::string find_unfilled(ViewColumn const& column) const;
+    /// Returns a statement that yields `result` if the indexed object of some grain lacks one of
+    /// the columns.
+    std::string find_unfilled(std::vector<ViewColumn> const& columns,
+                              std::string_view result = "1") const;
 
     /// Returns the name of the table that has the rows of the grain type.
     std::string table() const;
@@ -157,6 +160,7 @@ private:
     std::string json_of(ViewColumn const& column) const;
     std::string checked_value_of(ViewColumn const& column) const;
     std::string irregularity() const;
+    std::string guarded_rows(std::vector<ViewColumn> const& unchecked) const;
     std::string key_if_row_has(ViewIndex const& index) const;
     std::string mark() const;
     std::string is_incomplete() const;

@@ -369,30 +369,24 @@ private:
     ViewResult execute(GrainView const& view, UpdateSchema update)
     {
         SqliteDialect dialect;
-        // Whether the present view is outdated depends on the unfilled columns.
-        auto const find_changes = [&] {
-            std::vector<SchemaObject> existing;
-            SqliteStatement objects(*connection_, dialect.select_schema_objects(view).c_str());
-            while (objects.step()) {
-                existing.push_back(
-                    {objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
-            }
-            return schema_changes(view, dialect, existing, update);
-        };
+        ViewSql const sql(view, dialect);
         // Without the indexes, the search for each unfilled column would read the whole table.
-        for (std::string const& change : find_changes()) {
-            if (change.starts_with("CREATE INDEX")) {
-                connection_->run(change.c_str());
-            }
+        for (SqlIndex const& index : sql.indexes()) {
+            connection_->run(index.create.c_str());
         }
         for (ViewColumn const& column : view.columns) {
             if (!view.name.empty() && column.type != ColumnType::opaque &&
-                !is_plain(view, column) &&
-                first_number(prepared(ViewSql(view, dialect).find_unfilled(column)))) {
+                !is_plain(view, column) && first_number(prepared(sql.find_unfilled({column})))) {
                 dialect.unfilled_columns.push_back(column.name);
             }
         }
-        for (std::string const& change : find_changes()) {
+        // Whether the present view is outdated depends on the unfilled columns.
+        std::vector<SchemaObject> existing;
+        SqliteStatement objects(*connection_, dialect.select_schema_objects(view).c_str());
+        while (objects.step()) {
+            existing.push_back({objects.bytes(0), objects.number(1) != 0, objects.number(2) != 0});
+        }
+        for (std::string const& change : schema_changes(view, dialect, existing, update)) {
             connection_->run(change.c_str());
         }
         return {StoreStatus::done};
