@@ -28,7 +28,7 @@ in_memory = [program, "--store=memory"]
 
 
 def check_queries():
-    expect_equal(run(*in_memory, "all"), "10050 10050")
+    expect_equal(run(*in_memory, "all"), "10050 10050\n10050")
     server = Server().create().start()
     for store in "memory", "views.db", server.url():
         expect_equal(run(program, "--store", store, "long"), "[2]")
@@ -64,6 +64,12 @@ def check_old_clock():
     run(*visit)
     run(*visit, env=shifted_clock("-60d"))
     expect_equal(run(*visit), "3")
+
+
+def check_expired_count():
+    command = [program, "--store=expired.db"]
+    run(*command, "long", env=shifted_clock("-60d"))
+    expect_equal(run(*command, "count"), "0")
 
 
 def check_text():
@@ -128,6 +134,7 @@ def check_other_user():
 
 check_queries()
 check_old_clock()
+check_expired_count()
 check_text()
 expect_equal(run(*in_memory, "times").split("\n"),
              ['["2026-03-01T08:00:00Z"]', "0", "true", "true", "true"])

@@ -170,9 +170,8 @@ Task<Result<List<Row>, Error>> grain_query(std::string_view index, Query<V, Row>
 }
 
 /// Implements `Account.count_by_city(…)`. Returns a task that yields how many grains `grain_query`
-/// would find in all its pages, plus those that have expired but are not yet erased. The store
-/// reads every match. It fails like `grain_query`, and with `InvalidQuery` if a text is longer than
-/// 252 bytes.
+/// would find in all its pages. The store reads every match. It fails like `grain_query`, and with
+/// `InvalidQuery` if a text is longer than 252 bytes.
 template <class T, class V, class... Leading>
 Task<Result<std::int64_t, Error>> grain_count(std::string_view index, CountQuery<V> const& query,
                                               Leading const&... leading)

@@ -165,12 +165,18 @@ Task<bool> complete_rows(GrainHost& host, GrainType const& type, GrainView const
 
 // Expired rows stay in the index until the scan has erased them, so further pages fill their
 // places, and those of the rows whose whole texts do not match. A grain that is written between two
-// pages can be in both, and is returned once.
+// pages can be in both, and is returned once. The store cannot tell which rows have expired, so
+// the count of a type with an expiry reads all pages.
 Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, SelectPage wanted)
 {
     GrainView const& view = type.exposed->view;
     bool const has_long_text = std::ranges::any_of(
         values_in(wanted), [](ColumnValue const* value) { return is_long_text(*value); });
+    bool const is_count = wanted.purpose == SelectPage::Purpose::count;
+    if (is_count && type.expiry != Duration()) {
+        wanted.purpose = SelectPage::Purpose::rows;
+        wanted.limit = all_rows;
+    }
     SelectPage page = with_cut_texts(wanted);
     page.limit = std::min(page.limit, max_page_rows);
     ViewResult visible{StoreStatus::done};
@@ -196,7 +202,11 @@ Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, SelectPa
                 !has_long_text ||
                 wanted.selects(index_values_of(view, page.index, decode_row(view, row)));
             if (checked.is_visible[i] && is_wanted && earlier_keys.insert(row.key).second) {
-                visible.rows.push_back(row);
+                if (is_count) {
+                    ++visible.count;
+                } else {
+                    visible.rows.push_back(row);
+                }
             }
         }
         if (visible.rows.size() == wanted.limit || found.rows.size() < page.limit) {
