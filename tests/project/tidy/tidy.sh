@@ -167,6 +167,7 @@ grain: values codec json calendar seams observe memory scheduler message actor t
 grain: spans node schema encoding
 posts: values codec seams observe spans scheduler message actor task wire node store grain
 transactions: values codec seams observe message task wire node store grain
+tables: values codec seams observe message actor task wire node store grain
 queries: values codec seams message actor task wire node store schema grain
 workflows: values codec seams observe spans message actor task wire node store schema grain
 workflows: posts queries

@@ -39,6 +39,7 @@ public:
         message,     // the grain waits for its next message
         interleaved, // an interleaved message is done, and the interrupted one resumes
         independent, // nothing that the grain has sent can end the wait; see WaitsFor
+        entries,     // the grain reads a table, and commits and releases nothing meanwhile
         other
     };
 

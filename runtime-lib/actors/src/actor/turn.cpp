@@ -356,6 +356,37 @@ Turn interrupt_wait(Cell& cell)
     return Turn::continues;
 }
 
+bool enter_strand(Cell& cell, Strand* strand, Current& now) noexcept;
+
+// A grain that reads a table keeps its strand, so that its tasks cannot run in the middle of what
+// the program sees as one expression.
+Turn wait_for_entries(Cell& cell, ColdState& cold_state)
+{
+    Activation::Step const step = cold_state.grain->before_wait(Activation::Wait::entries);
+    if (step == Activation::Step::failed) {
+        return crash(cell, cold_state.grain->failure());
+    }
+    if (step == Activation::Step::proceed && cell.waiter->ready(*cell.waiter)) {
+        cell.waiter = nullptr;
+        return resume(cell);
+    }
+    if (Phase const phase = cell.current_phase();
+        cold_state.stop_limit.fired && phase != Phase::running && phase != Phase::halting) {
+        report_unfinished_stop(cell);
+        return end_incarnation(cell, cold_state.exit_reason);
+    }
+    Strand* const strand = std::exchange(this_thread().strand, nullptr);
+    if (strand != nullptr) {
+        strand->reserve_for(cell);
+        strand->drop();
+    }
+    Turn const turn = park_or_continue(cell, waiting);
+    if (turn == Turn::continues) {
+        enter_strand(cell, strand, this_thread());
+    }
+    return turn;
+}
+
 // Handles a suspended behaviour, and resumes it if its condition is met.
 Turn wait_step(Cell& cell)
 {
@@ -369,6 +400,9 @@ Turn wait_step(Cell& cell)
     }
     if (cell.cold_state != nullptr) [[unlikely]] {
         ColdState& cold_state = *cell.cold_state;
+        if (waiter.waits_for == WaitsFor::entries) {
+            return wait_for_entries(cell, cold_state);
+        }
         if (waiter.cancellable && must_cancel(cell)) {
             return interrupt_wait(cell);
         }

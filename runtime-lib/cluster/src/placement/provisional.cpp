@@ -28,7 +28,7 @@ bool may_be_forgotten(GrainType const& type)
 {
     return type.persist == Persist::turn && !type.has_transient_state && !type.has_session &&
            !type.has_deactivation_hook && !type.has_migration_hook && type.part_code == nullptr &&
-           type.expiry == Duration();
+           type.expiry == Duration() && !type.has_tables;
 }
 
 bool is_node_at_ease(RouteContext const& context)

@@ -24,6 +24,8 @@ class MemberTable;
 class NodeClock;
 class RestoreMarking;
 class StorePurging;
+class StoreTables;
+struct TableWrite;
 struct ViewRequest;
 struct ViewResult;
 } // namespace detail
@@ -227,6 +229,10 @@ struct StoreWrite {
     /// Makes the write also claim the row, whose epoch must then be one less than `epoch`. A write
     /// that creates its row must not be in a group.
     std::optional<WriteClaim> claim = {};
+    /// The changes to the entries of the grain's tables, or null. They are shared like `guests`.
+    std::shared_ptr<detail::TableWrite> tables = {};
+    /// Retires all tables of the grain before `tables` is applied, as `erase` does too.
+    bool retires_tables = false;
 };
 
 /// Describes a write that a process makes on behalf of the row's owner, as part of a group.
@@ -350,6 +356,7 @@ struct StoreFeatures {
     StoreDiagnosis* diagnosis = nullptr;       ///< Required by `janusc state dump`.
     detail::StorePurging* purging = nullptr;   ///< Required for deleting the rows of erased grains.
     detail::RestoreMarking* marking = nullptr; ///< Required by `janusc state restore`.
+    detail::StoreTables* tables = nullptr;     ///< Required by a program that has a `Table`.
     /// Grains keep their states below this size. The store takes twice as much, so that a larger
     /// state can be restored and shrunk.
     std::size_t max_state_bytes = SIZE_MAX;

@@ -729,8 +729,9 @@ bool fits_hibernation(GrainContext const& grain, GrainState const& state)
     };
     return grain.type().hibernates && !state.must_write() &&
            !state.hidden.any(has_work_in_progress) && state.unknown.is_empty() &&
-           state.newer_revision == 0 && state.unstored_values == UnstoredValues::none &&
-           grain.cell().waiter->ready == nullptr && is_unattached(*grain.cell().cold_state) &&
+           state.newer_revision == 0 && !state.keeps_layout() &&
+           state.unstored_values == UnstoredValues::none && grain.cell().waiter->ready == nullptr &&
+           is_unattached(*grain.cell().cold_state) &&
            (!state.has_pending_work() || time_until_work(grain, state) >= min_time_without_cell);
 }
 

@@ -28,6 +28,7 @@
 #include "store/hashes.hpp"
 #include "store/purging.hpp"
 #include "store/store_decorators.hpp"
+#include "store/tables.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -431,6 +432,14 @@ Store& GrainHost::store()
         RowTime const now(runtime_.clock().wall_nanoseconds() / 1'000'000);
         if (stores_ == nullptr && opened->is_shared()) {
             require_fitting_store(runtime_.log(), *opened, store_address_, program_, now);
+        }
+        if (std::ranges::any_of(types(), &GrainType::has_tables)) {
+            if (features.tables != nullptr) {
+                features.tables->allow_tables();
+            } else if (stores_ == nullptr) {
+                throw StoreError("the store's engine does not support `Table`\n"
+                                 "Choose another engine with --store.");
+            }
         }
         // Loading or rewriting a state takes up to five times its size.
         max_state_bytes = std::min(features.max_state_bytes,

@@ -300,6 +300,9 @@ try {
         committer_.end_message(Moment::mid_turn);
         committer_.collect();
         return committer_.is_committing() ? Step::wait : Step::proceed;
+    case Activation::Wait::entries:
+        committer_.collect();
+        return failure_ ? Step::failed : Step::proceed;
     case Activation::Wait::independent:
     case Activation::Wait::other:
         break;
@@ -350,6 +353,13 @@ void Incarnation::record_failure()
     } catch (...) { // any other exception is a crash
     }
     failure_ = std::make_unique<Failure>(Failure{std::current_exception(), std::move(error)});
+}
+
+void Incarnation::fail(Error error)
+try {
+    throw EscapedError(std::move(error));
+} catch (...) {
+    record_failure();
 }
 
 std::exception_ptr Incarnation::failure() const

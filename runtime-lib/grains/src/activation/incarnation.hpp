@@ -52,6 +52,9 @@ public:
     Step before_wait(Activation::Wait wait);
     /// Implements `GrainDirectory::try_intercept`.
     bool try_intercept(Envelope& request);
+    /// Makes `error` the reason for which the incarnation ends, at the latest when the grain next
+    /// waits for the entries of a table.
+    void fail(Error error);
     /// Returns the exception after the step `failed`.
     std::exception_ptr failure() const;
     /// Returns the error for the callers that an abnormal end leaves without a reply.

@@ -9,6 +9,7 @@
 
 #include "activation/grain_host.hpp"
 #include "activation/incarnation.hpp"
+#include "activation/part_kind.hpp"
 #include "commit/grain_metrics.hpp"
 #include "memory/pages.hpp"
 #include "message/runtime.hpp"
@@ -64,7 +65,12 @@ Duration MemoryGuard::poll(std::int64_t used_bytes)
     update_admission(used_bytes, now);
     full_until_ = admission() == Admission::refusing ? now + min_shortage_time : full_until_;
     is_full_.store(now < full_until_, std::memory_order_relaxed);
-    if (!round_ && is_near_limit && now >= next_round_at_) {
+    auto const frees_caches = [this](PartKind const* kind) {
+        return kind->try_free_caches(host_.runtime());
+    };
+    if (is_near_limit && std::ranges::any_of(part_kinds(), frees_caches)) {
+        release_all_free_memory(); // the next poll shows whether that was enough
+    } else if (!round_ && is_near_limit && now >= next_round_at_) {
         begin_round(used_bytes, now);
     }
     host_.store_gates().limit_permits(is_short() ? affordable_loads(used_bytes) : INT64_MAX);

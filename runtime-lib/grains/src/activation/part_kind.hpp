@@ -85,6 +85,9 @@ public:
     virtual std::size_t queued_work(Runtime&) const { return 0; }
     /// Returns true if so much work of the type waits that its due rows should stay in the store.
     virtual bool has_backlog(Runtime&, GrainType const&) const { return false; }
+    /// Frees what the kind's parts can do without, because the node is near its memory limit.
+    /// Returns whether there was any.
+    virtual bool try_free_caches(Runtime&) const { return false; }
     /// Adds what the kind's own work makes unavailable.
     virtual void add_problems(Runtime&, std::vector<HealthProblem>&) const {}
 

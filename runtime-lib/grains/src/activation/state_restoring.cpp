@@ -411,6 +411,10 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
 void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object)
 {
     throw_if_unreadable(type, StoredState().load(row) ? "" : "it differs from what was written");
+    struct Scope {
+        ~Scope() { is_restoring_detached = false; }
+    } const scope;
+    is_restoring_detached = true;
     StateTypes const* const types = state_types_of(type);
     std::optional<StoreRow> const fitted = fit_workflow(row, types, object);
     StoreRow const& readable = fitted ? *fitted : row;

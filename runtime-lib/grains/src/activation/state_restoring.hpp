@@ -145,6 +145,9 @@ bool restore_state(GrainContext const& grain, LoadedRow& loaded, GrainState& sta
 /// committed like those of a handler.
 void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainState& state);
 
+/// Is true while `restore_detached` runs on this thread. A table then discards its changes.
+inline thread_local constinit bool is_restoring_detached = false;
+
 /// Decodes a row that has the grain's fields into a new object, as an activation would. Throws if
 /// the row cannot be read.
 void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object);

@@ -21,6 +21,7 @@
 #include "store/grain_thresholds.hpp"
 #include "store/purging.hpp"
 #include "store/store_health.hpp"
+#include "store/tables.hpp"
 #include "task/until.hpp"
 
 namespace janus::detail {
@@ -35,6 +36,11 @@ std::string& bytes_of(StoreWrite& write)
 std::string& bytes_of(ReplicaWrite& write)
 {
     return write.bytes;
+}
+
+std::size_t size_of(StoreWrite const& write)
+{
+    return write.bytes.size() + (write.tables ? write.tables->bytes : 0);
 }
 
 template <class Write> void merge_write(Write& earlier, Write&& later)
@@ -61,6 +67,7 @@ void merge_commit(Commit& earlier, Commit&& later)
             merge_guests(*earlier.row, *later.row);
         }
         later.row->purge_at = later.row->purge_at.or_earlier(earlier.row->purge_at);
+        merge_table_writes(*earlier.row, *later.row);
         merge_write(*earlier.row, *std::move(later.row));
     } else if (later.row) {
         earlier.row = std::move(later.row);
@@ -178,6 +185,10 @@ void CommitQueue::add(Commit&& commit, EffectBuffer& effects)
             if (next_->commit.row && grain_.runtime().should_inject(bugs::merge_drops_guests)) {
                 next_->commit.row->guests.reset();
             }
+            if (next_->commit.row && next_->commit.row->tables &&
+                grain_.runtime().should_inject(bugs::merge_drops_entries)) {
+                next_->commit.row->tables.reset();
+            }
             merge_commit(next_->commit, std::move(commit));
             ++turns_;
             return next_->effects.append(effects);
@@ -225,7 +236,7 @@ bool CommitQueue::is_full()
     LockGuard const guard(lock_);
     return is_retrying() || turns_ >= GrainThresholds::max_queued_turns() ||
            (next_ != nullptr && next_->commit.row &&
-            next_->commit.row->bytes.size() >= GrainThresholds::max_queued_bytes());
+            size_of(*next_->commit.row) >= GrainThresholds::max_queued_bytes());
 }
 
 std::uint64_t CommitQueue::etag() const
@@ -376,6 +387,7 @@ void CommitQueue::on_row_written()
     }
     grain_.note_store_success(StoreAccess::write);
     ++etag_;
+    stored_write_id_.store(in_flight_.row->write_id, std::memory_order_release);
     if (in_flight_.row->bytes.size() >= large_value) {
         std::exchange(in_flight_.row->bytes, {}); // the store's callback may outlast the next turn
     }

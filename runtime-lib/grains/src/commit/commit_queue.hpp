@@ -122,6 +122,8 @@ public:
     /// Fails all commits with `error` if a write is being repeated.
     void stop_retrying(AskError const& error);
 
+    /// Returns the `write_id` of the last write that this queue has stored, or 0.
+    std::uint64_t stored_write_id() const { return stored_write_id_.load(); }
     /// Returns the row's etag. Call it in the state `stored`.
     std::uint64_t etag() const;
     /// Returns why the queue has failed. Call it in the state `failed`.
@@ -159,6 +161,7 @@ private:
     // The store's thread creates the task, and `is_retrying_` hands it to the grain's turns.
     std::optional<PolledTask<CommitResult>> retry_;
     std::atomic<bool> is_retrying_{false};
+    std::atomic<std::uint64_t> stored_write_id_{0};
 
     Lock lock_;
     std::atomic<State> state_{State::stored};

@@ -540,7 +540,7 @@ void Committer::end_message(Moment moment)
     }
     finish_message();
     if (outgoing_check_) [[unlikely]] {
-        outgoing_check_->end_message();
+        outgoing_check_->end_message(moment);
     }
     if (grain_.type().persist != Persist::never || session_ != nullptr) {
         try_commit(moment, take_due_save(moment));
@@ -762,8 +762,16 @@ void Committer::on_restore()
 {
     if (state_.unknown.limits_changes() ||
         (session_ != nullptr && session_->unknown().limits_changes())) [[unlikely]] {
+        ensure_outgoing_check();
+    }
+}
+
+OutgoingCheck& Committer::ensure_outgoing_check()
+{
+    if (!outgoing_check_) {
         outgoing_check_ = std::make_unique<OutgoingCheck>(grain_, state_, session_, effects_);
     }
+    return *outgoing_check_;
 }
 
 void Committer::end_activation()

@@ -171,8 +171,9 @@ public:
     /// Returns null unless the grain has session fields.
     GrainSession* session() const { return session_; }
     Expiry& expiry() { return expiry_; }
-    /// Returns null unless values in the loaded state or session have unknown fields.
+    /// Returns null unless values in the loaded state, session or entries have unknown fields.
     OutgoingCheck* outgoing_check() const { return outgoing_check_.get(); }
+    OutgoingCheck& ensure_outgoing_check();
 
 private:
     struct PooledTimer : Pooled, Timer {};

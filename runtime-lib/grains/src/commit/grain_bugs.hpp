@@ -47,6 +47,14 @@ inline constexpr PlantedBug purges_needed_mark{"purges_needed_mark", PlantedBug:
 inline constexpr PlantedBug purges_active_grain{"purges_active_grain", PlantedBug::always};
 inline constexpr PlantedBug ignores_purge_horizon{"ignores_purge_horizon", PlantedBug::always};
 
+// -- tables
+inline constexpr PlantedBug merge_drops_entries{"merge_drops_entries", PlantedBug::always};
+inline constexpr PlantedBug hands_over_no_entries{"hands_over_no_entries", PlantedBug::always};
+inline constexpr PlantedBug reads_past_commits{"reads_past_commits", PlantedBug::always};
+inline constexpr PlantedBug reads_foreign_entries{"reads_foreign_entries", PlantedBug::always};
+inline constexpr PlantedBug keeps_undone_entries{"keeps_undone_entries", PlantedBug::always};
+inline constexpr PlantedBug erase_keeps_entries{"erase_keeps_entries", PlantedBug::always};
+
 // -- queries
 inline constexpr PlantedBug ignores_incomplete_index{"ignores_incomplete_index"};
 

@@ -34,6 +34,8 @@ GrainMetrics::GrainMetrics(MetricFamily::Registry& registry)
       purged_rows(registry, "janus_purged_rows_total",
                   "Rows that the purge has deleted, or from which it has removed a part.",
                   {MetricLabel{"action", {"deleted", "trimmed"}}}),
+      purged_entries(registry, "janus_purged_entries_total",
+                     "Entries of cleared or erased tables that the purge has deleted."),
       memory_deactivations(registry, "janus_memory_deactivations_total",
                            "Idle grains that were deactivated because memory was short."),
       memory_refusals(registry, "janus_memory_refusals_total",

@@ -22,6 +22,7 @@ struct GrainMetrics {
     AgeMetric oldest_post;          ///< by the wall clock
     CounterMetric<1> sessions_lost; ///< by reason
     CounterMetric<1> purged_rows;   ///< by action
+    CounterMetric<0> purged_entries;
     CounterMetric<0> memory_deactivations;
     CounterMetric<0> memory_refusals;
     GaugeMetric<0> clock_difference;

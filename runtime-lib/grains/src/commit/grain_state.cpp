@@ -446,6 +446,7 @@ std::optional<StoreWrite> GrainState::take_write(Moment moment, bool includes_ch
         }
         must_write_ = false;
         write->next_reminder = due_time();
+        write->retires_tables = erased != nullptr;
         if (stores_only_bookkeeping() &&
             (has_seen_values || *unstored_fields != encode(Bookkeeping::omitted))) {
             unstored_fields.reset();
@@ -489,6 +490,7 @@ StoreWrite GrainState::preview_write(std::uint32_t own_revision)
     write.revision =
         lacks_fields ? no_fields_revision : std::max(own_revision, erased_ ? 0 : newer_revision);
     write.next_reminder = due_time();
+    write.retires_tables = is_erased();
     if (erased_ || has_seen_values || !row.contents.try_preview_change(*this, write, size())) {
         std::string& bytes = write.bytes.edit() = encoded();
         row.contents.require_room(bytes.size(), size().limit);
@@ -509,9 +511,11 @@ void GrainState::extend_write(StoreWrite& write)
     write.next_reminder = write.next_reminder.or_earlier(later.next_reminder);
 }
 
+// The entries of a table may have the fields of any version that has ever written the grain.
 bool GrainState::keeps_layout() const
 {
-    return !kept_layout.empty() && (newer_revision != 0 || !unknown.is_empty());
+    return !kept_layout.empty() &&
+           (newer_revision != 0 || !unknown.is_empty() || types->fields.has_tables());
 }
 
 std::string_view GrainState::layout() const

@@ -350,6 +350,8 @@ public:
     void note_varying_field_used();
     /// Returns true if the last write, or else the loaded row, holds none of the user's state.
     bool stores_only_bookkeeping() const { return unstored_fields != nullptr; }
+    /// Returns whether writes store `kept_layout` instead of the program's layout.
+    bool keeps_layout() const;
     /// Returns the encoded layout of `encoded()`, which is empty for a grain without a schema.
     std::string_view layout() const;
 
@@ -380,7 +382,6 @@ private:
     enum class Bookkeeping : std::uint8_t { included, omitted };
 
     std::string encode(Bookkeeping bookkeeping);
-    bool keeps_layout() const;
     bool has_nonempty_bookkeeping() const;
     StateSize size() const;
 

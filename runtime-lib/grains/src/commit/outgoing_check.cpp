@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -79,6 +80,30 @@ void OutgoingCheck::add_reply(std::string_view encoded, bool is_passed_on)
     (is_passed_on ? added_.passed_on : added_.read) += encoded;
 }
 
+void OutgoingCheck::add_entry_type(std::uint32_t table, RecordSignature const& type)
+{
+    if (!entry_types_.contains(type)) {
+        entry_types_.emplace(type, EntryType{table, values_in_state(type)});
+    }
+}
+
+void OutgoingCheck::add_entry(std::string_view encoded)
+{
+    if (!values_.empty() || !entry_types_.empty()) {
+        added_.passed_on += encoded;
+    }
+}
+
+std::vector<std::string> OutgoingCheck::values_in_state(RecordSignature const& type) const
+{
+    StateWriter known;
+    state_.object->encode(known);
+    state_.object->encode_session(known);
+    auto values = std::ranges::to<std::vector<std::string>>(type.find_values(known.bytes()));
+    std::ranges::sort(values);
+    return values;
+}
+
 IncompleteValues OutgoingCheck::list_values() const
 {
     IncompleteValues values;
@@ -98,6 +123,11 @@ std::optional<std::uint32_t> OutgoingCheck::find_variable(std::string_view encod
             if (values.contains(value) || values.contains("")) {
                 return variable;
             }
+        }
+    }
+    for (auto const& [type, read] : entry_types_) {
+        if (!type.find_values(encoded).empty()) {
+            return read.table;
         }
     }
     return std::nullopt;
@@ -129,8 +159,13 @@ std::optional<IncompleteValues> OutgoingCheck::current_values()
 
 void OutgoingCheck::verify(std::optional<IncompleteValues> const& current, bool commits_early)
 {
-    if (values_.empty()) {
+    if (values_.empty() && entry_types_.empty()) {
         return clear();
+    }
+    for (auto const& [type, read] : entry_types_) {
+        if (!std::ranges::includes(read.in_state, values_in_state(type))) {
+            refuse_for_unknown_fields(state_.types, read.table, "store that value");
+        }
     }
     std::vector<ReplySlot*> refused;
     effects_.for_each_effect([&](Envelope* message, ReplySlot* slot) {
@@ -172,11 +207,7 @@ void OutgoingCheck::verify(std::optional<IncompleteValues> const& current, bool 
                                       "remove that value before an `ask` or a `save()`");
         }
         // A value that the state does not hold may be an edited version of a removed one.
-        StateWriter known;
-        state_.object->encode(known);
-        state_.object->encode_session(known);
-        std::vector<std::string_view> kept = signature.find_values(known.bytes());
-        std::ranges::sort(kept);
+        std::vector<std::string> const kept = values_in_state(signature);
         std::string const outgoing = passed_on + read;
         for (std::string_view const value : signature.find_values(outgoing)) {
             if (removed.contains(value) || !std::ranges::binary_search(kept, value)) {
@@ -186,12 +217,15 @@ void OutgoingCheck::verify(std::optional<IncompleteValues> const& current, bool 
     }
 }
 
-void OutgoingCheck::end_message()
+void OutgoingCheck::end_message(Moment moment)
 {
     std::optional<IncompleteValues> current = current_values();
     verify(current, false);
     if (current) {
         values_ = *std::move(current);
+    }
+    if (moment == Moment::at_rest) {
+        entry_types_.clear();
     }
 }
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "commit/grain_session.hpp"
 #include "message/effect_buffer.hpp"
@@ -24,6 +25,12 @@ public:
     /// is refused.
     void add_message(Envelope& message);
     void add_reply(std::string_view encoded, bool is_passed_on);
+    /// Reports that the turn has read an entry of `table` in which a value of this type has unknown
+    /// fields. Until the turn ends, no value of the type may be stored or passed on, because any
+    /// may be an edited copy.
+    void add_entry_type(std::uint32_t table, RecordSignature const& type);
+    /// Adds the value of an entry that the turn sets.
+    void add_entry(std::string_view encoded);
     /// Forgets what was added.
     void clear() { added_ = {}; }
 
@@ -36,7 +43,7 @@ public:
     /// fails with `UnknownField`, so that a read does not crash the grain.
     void verify(bool commits_early = false) { verify(current_values(), commits_early); }
     /// Calls `verify`, and then forgets the values that the message has removed.
-    void end_message();
+    void end_message(Moment moment);
 
 private:
     struct Encodings {
@@ -44,6 +51,12 @@ private:
         std::string read;      // the other replies
     };
 
+    struct EntryType {
+        std::uint32_t table;
+        std::vector<std::string> in_state; // its values there when it was first read, sorted
+    };
+
+    std::vector<std::string> values_in_state(RecordSignature const& type) const;
     IncompleteValues list_values() const;
     std::optional<std::uint32_t> find_variable(std::string_view encoded) const;
     std::optional<IncompleteValues> current_values();
@@ -55,6 +68,7 @@ private:
     EffectBuffer& effects_;
     std::map<ReplyOperations const*, ReplyWireType const*> reply_types_;
     IncompleteValues values_; // as the present message has found them
+    std::map<RecordSignature, EntryType> entry_types_;
     Encodings added_;
     bool has_logged_ = false;
 };

@@ -15,6 +15,7 @@ inline constexpr int calls = 40;
 inline constexpr int posts = 50;
 inline constexpr int durable_caller = 55; // after `posts`, to see a reply before it is committed
 inline constexpr int columns = 60;
+inline constexpr int tables = 70;
 inline constexpr int viewers = 85;
 inline constexpr int live_views = 90; // after the parts that change the state, to show the changes
 inline constexpr int screening = 95;
@@ -29,6 +30,7 @@ inline constexpr int reminders = 10;
 inline constexpr int replies = 25;
 inline constexpr int workflow = 30;
 inline constexpr int viewers = 35;
+inline constexpr int tables = 40;
 } // namespace field_rank
 
 } // namespace janus::detail

@@ -142,7 +142,8 @@ struct LayoutParser {
 
     std::vector<Member> members_of(json::value const& definition, Form form)
     {
-        if (form == Form::option || form == Form::reply || family_of(form) == Form::list) {
+        if (form == Form::option || form == Form::reply || form == Form::table ||
+            family_of(form) == Form::list) {
             return {Member{0, add(definition.at(1))}};
         }
         std::vector<Member> members;
@@ -207,6 +208,7 @@ struct LayoutParser {
         case Form::list:
         case Form::set:
         case Form::map:
+        case Form::table:
             return fmt::format("{} of {}", word, element());
         case Form::tuple:
             for (json::value const& part : parts) {

@@ -103,6 +103,19 @@ struct GrainThresholds {
 
     /// A low memory limit lowers this further; see `StoreGates::read_budget`.
     static constexpr Threshold max_read_budget{1 << 30, 1, Threshold::pacing};
+
+    // -- tables
+
+    /// Deleting so many entries delays the commits of other grains by a few milliseconds.
+    static constexpr Threshold purged_entries_at_once{8'192, 1, Threshold::pacing};
+    /// A grain drops its cache beyond this size, which takes a few milliseconds.
+    static constexpr Threshold max_grain_cache_bytes{16 << 20, 0, Threshold::pacing};
+    /// A loop over a table reads this many entries at once.
+    static constexpr Threshold entries_read_ahead{512, 1, Threshold::pacing};
+    /// Any other read asks for this many at least, so that a queue needs no read for each entry.
+    static constexpr Threshold min_entries_read{8, 1, Threshold::pacing};
+    /// A read takes the entries in pages of about this size.
+    static constexpr Threshold entry_page_bytes{1 << 20, 1, Threshold::pacing};
 };
 
 } // namespace janus::detail

@@ -248,6 +248,7 @@ struct MemoryRows::Table {
 
     Lock lock;
     std::map<StoreKey, StoreRow> rows;
+    MemoryTables tables;
     UniqueIndexes unique_indexes;
     // A listing removes the entries that no longer match their rows. A row that `load` has claimed
     // needs no entry, because its grain releases it.
@@ -257,7 +258,10 @@ struct MemoryRows::Table {
 };
 
 // The store of one owner. Despite its name, it is unrelated to the views of `@view`.
-class MemoryRows::View final : public Store, public StoreViews, public StorePurging {
+class MemoryRows::View final : public Store,
+                               public StoreViews,
+                               public StorePurging,
+                               public StoreTables {
 public:
     View(std::shared_ptr<Table> table, std::uint64_t owner)
         : table_(std::move(table)), rows_(table_->rows), owner_(owner)
@@ -317,7 +321,7 @@ public:
                 table_->index(write.key, row);
                 has_new_candidate = true;
             }
-            if (has_new_candidate) {
+            if (has_new_candidate || !table_->tables.retired.empty()) {
                 notify.swap(notify_);
             }
             return outcome;
@@ -335,7 +339,8 @@ public:
                     table_->index(key, row);
                 }
             }
-            CandidatePage page{StoreStatus::done};
+            CandidatePage page{.status = StoreStatus::done,
+                               .has_retired_tables = !table_->tables.retired.empty()};
             auto next = table_->candidates.upper_bound(query.after);
             while (next != table_->candidates.end() && next->purge_at <= query.until &&
                    page.rows.size() < query.limit) {
@@ -365,6 +370,7 @@ public:
             table_->candidates.erase({row.purge_at, change.key});
             if (change.kind == RowEdit::Kind::remove) {
                 rows_.erase(found);
+                table_->tables.retire(change.key);
                 table_->deleted_logical_time =
                     std::max(table_->deleted_logical_time.load(), change.logical_time);
                 return {StoreStatus::done};
@@ -433,7 +439,22 @@ public:
         MemoryView const view{rows_, table_->unique_indexes, request.view};
         done(locked([&] { return std::visit(view, request.operation); }));
     }
-    StoreFeatures features() override { return {.views = this, .purging = this}; }
+    void read_entries(EntryQuery query, EntriesRead done) override
+    {
+        done(locked([&] {
+            auto const row = rows_.find(query.grain);
+            return table_->tables.read(query, row != rows_.end() ? row->second.write_id : 0);
+        }));
+    }
+    void list_tables(StoreKey grain, TablesListed done) override
+    {
+        done(locked([&] { return table_->tables.list(grain); }));
+    }
+    void purge_entries(std::size_t limit, EntriesPurged done) override
+    {
+        done(locked([&] { return table_->tables.purge(limit); }));
+    }
+    StoreFeatures features() override { return {.views = this, .purging = this, .tables = this}; }
     bool is_shared() const override { return false; }
     std::uint64_t owner() const override { return owner_; }
     void renew_owner() override { owner_ += std::uint64_t{1} << 32; }
@@ -483,6 +504,7 @@ private:
         row.owner = owner;
         row.epoch = write.epoch;
         commit_to(row, write);
+        table_->tables.apply(write);
         bool const is_candidate = leaves_candidate(write);
         if (is_candidate) {
             table_->index(write.key, row);
@@ -515,6 +537,11 @@ std::map<StoreKey, StoreRow>& MemoryRows::all()
 {
     table_->is_index_stale = true;
     return table_->rows;
+}
+
+MemoryTables& MemoryRows::tables()
+{
+    return table_->tables;
 }
 
 void MemoryRows::copy_unique_indexes(MemoryRows const& other)

@@ -7,6 +7,7 @@
 
 #include <janus/store.hpp>
 
+#include "store/memory_tables.hpp"
 #include "store/store_engine.hpp"
 #include "store/view/columns.hpp"
 
@@ -44,6 +45,8 @@ public:
     std::unique_ptr<Store> open(std::uint64_t owner) const;
     /// Returns the rows without locking. Only a simulation, which has one thread, may call this.
     std::map<StoreKey, StoreRow>& all();
+    /// Returns the entries of tables in the same way.
+    MemoryTables& tables();
     /// Replaces the unique indexes with those of `other`. Only a simulation may call this.
     void copy_unique_indexes(MemoryRows const& other);
 

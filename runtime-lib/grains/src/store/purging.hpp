@@ -50,6 +50,7 @@ struct CandidatePage {
     StoreStatus status = StoreStatus::unavailable;
     std::vector<PurgeCandidate> rows = {};
     StoreFailure failure = {};
+    bool has_retired_tables = false; ///< `StoreTables::purge_entries` has work.
 };
 
 /// Changes a row without claiming it. It conflicts unless the owner, the epoch, the etag and the

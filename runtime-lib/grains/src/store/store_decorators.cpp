@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "store/store_engine.hpp"
+#include "store/tables.hpp"
 #include "store/view/view_request.hpp"
 
 namespace janus::detail {
@@ -239,7 +240,7 @@ namespace {
 
 // Delays and fails requests when `Faults` says so. A simulation has one thread, so it needs no
 // lock.
-class FaultyStore final : public ForwardingStore, public StoreViews {
+class FaultyStore final : public ForwardingStore, public StoreViews, public StoreTables {
 public:
     FaultyStore(std::unique_ptr<Store> store, Faults& faults)
         : ForwardingStore(std::move(store)), faults_(faults)
@@ -249,7 +250,28 @@ public:
     {
         StoreFeatures offered = store_->features();
         offered.views = offered.views != nullptr ? this : nullptr;
+        offered.tables = offered.tables != nullptr ? this : nullptr;
         return offered;
+    }
+
+    // Commits may complete both before and after the snapshot of a read that has begun.
+    void read_entries(EntryQuery query, EntriesRead done) override
+    {
+        if (faults_.should_inject(Faults::Site::commit_refused)) {
+            return done({});
+        }
+        maybe_delay([=, this] {
+            tables().read_entries(query,
+                                  [=, this](EntryPage page) { maybe_delay([=] { done(page); }); });
+        });
+    }
+    void list_tables(StoreKey grain, TablesListed done) override
+    {
+        tables().list_tables(std::move(grain), std::move(done));
+    }
+    void purge_entries(std::size_t limit, EntriesPurged done) override
+    {
+        tables().purge_entries(limit, std::move(done));
     }
 
     void load(StoreRead request, Loaded done) override
@@ -303,6 +325,8 @@ public:
     }
 
 private:
+    StoreTables& tables() const { return *store_->features().tables; }
+
     void maybe_delay(std::function<void()> call)
     {
         if (faults_.should_inject(Faults::Site::commit_is_late)) {

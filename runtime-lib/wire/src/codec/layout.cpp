@@ -19,7 +19,7 @@ constexpr std::array<std::string_view, 20> scalar_form_names{
     "unknown", "bool",   "char",  "i8",       "i16",       "i32",     "i64",
     "i128",    "u8",     "u16",   "u32",      "u64",       "u128",    "f32",
     "f64",     "String", "Bytes", "Duration", "Timestamp", "a struct"};
-constexpr std::array<std::string_view, 13> node_form_names{"an option",
+constexpr std::array<std::string_view, 14> node_form_names{"an option",
                                                            "a list",
                                                            "a set",
                                                            "a map",
@@ -31,10 +31,22 @@ constexpr std::array<std::string_view, 13> node_form_names{"an option",
                                                            "flags",
                                                            "a reply",
                                                            "an actor",
-                                                           "a type of the library"};
-constexpr std::array<std::string_view, 12> node_form_words{"option", "list",  "set",    "map",
-                                                           "array",  "tuple", "struct", "union",
-                                                           "enum",   "flags", "reply",  "actor"};
+                                                           "a type of the library",
+                                                           "a table"};
+constexpr std::array<std::string_view, 14> node_form_words{"option",
+                                                           "list",
+                                                           "set",
+                                                           "map",
+                                                           "array",
+                                                           "tuple",
+                                                           "struct",
+                                                           "union",
+                                                           "enum",
+                                                           "flags",
+                                                           "reply",
+                                                           "actor",
+                                                           "a type of the library",
+                                                           "table"};
 
 // Each node of the result stands for a pair of types, either of which may be unknown.
 class LayoutMerger {
@@ -112,7 +124,7 @@ std::string_view name_of_form(LayoutForm form)
 
 std::string_view schema_word_of(LayoutForm form)
 {
-    return form < LayoutForm::option || form == LayoutForm::opaque
+    return form < LayoutForm::option
                ? name_of_form(form)
                : node_form_words[static_cast<std::size_t>(form) - Layout::first_node];
 }
@@ -178,6 +190,11 @@ Layout::Id Layout::add_copy(Layout const& other)
         }
     }
     return shifted(other.root);
+}
+
+bool Layout::has_tables() const
+{
+    return std::ranges::contains(nodes, LayoutForm::table, &Node::form);
 }
 
 // All numbers are varints:  layout = root node*;  node = form count (tag id)*
@@ -329,6 +346,17 @@ bool have_same_key_bytes(LayoutForm one, LayoutForm other)
     return family_of(one) == LayoutForm::list || form_has_fields(one);
 }
 
+// The order of a table's entries depends on the type of its keys, which therefore cannot change.
+bool have_same_table_key(LayoutType one, LayoutType other, int depth = 0)
+{
+    auto const are_same = [&](Layout::Member const& left, Layout::Member const& right) {
+        return have_same_table_key(one.type_of(left), other.type_of(right), depth + 1);
+    };
+    return one.form() == LayoutForm::unknown || other.form() == LayoutForm::unknown ||
+           (one.form() == other.form() && depth < max_nesting &&
+            std::ranges::equal(one.members(), other.members(), are_same));
+}
+
 // Returns the effect of reading one type as another, apart from their members.
 ReadEffect effect_of_types(LayoutType written, LayoutType reader, LayoutUse use)
 {
@@ -342,6 +370,10 @@ ReadEffect effect_of_types(LayoutType written, LayoutType reader, LayoutUse use)
         bool const is_same =
             !written.members().empty() && reader.has_member(written.members()[0].tag);
         return is_same ? ReadEffect::none : ReadEffect::conflict;
+    }
+    if (to == LayoutForm::table &&
+        !have_same_table_key(written.element().member(1), reader.element().member(1))) {
+        return ReadEffect::conflict;
     }
     if (written.length() && reader.length() && written.length() != reader.length()) {
         return ReadEffect::refuses_all;
@@ -422,7 +454,7 @@ private:
             !seen_.emplace(written.id, reader.id).second) {
             return;
         }
-        if (family_of(form) == LayoutForm::list) {
+        if (family_of(form) == LayoutForm::list || form == LayoutForm::table) {
             compare_element_keys(written, reader);
             steps_.push_back({written.member(0), reader.member(0), current_, "[]"});
         } else if (form == LayoutForm::option || form == LayoutForm::reply) {

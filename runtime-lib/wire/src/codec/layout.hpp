@@ -51,6 +51,7 @@ enum class LayoutForm : std::uint8_t {
     reply,  ///< Has its content as an element.
     actor,  ///< Has a member for each protocol.
     opaque, ///< A type without known parts. Its only member has the tag of its name.
+    table,  ///< Has an element as a map does, but its entries are not in the state's bytes.
 };
 
 /// Returns a form's name for messages, such as "i64" or "a list".
@@ -105,6 +106,7 @@ struct Layout {
     Node& node_of(Id id) { return nodes[id - first_node]; }
     std::vector<Member>& members_of(Id id) { return node_of(id).members; }
 
+    bool has_tables() const;
     /// Returns the bytes to store. With `omitted`, enums and flags list no cases.
     std::string encoded(EnumCases cases = EnumCases::listed) const;
     /// Returns nothing if the bytes are damaged. No bytes at all yield an unknown type.

@@ -30,6 +30,7 @@
 #include "store/runtime_rows.hpp"
 #include "store/store_call.hpp"
 #include "store/store_health.hpp"
+#include "store/tables.hpp"
 #include "task/until.hpp"
 #include "values/assertion.hpp"
 
@@ -447,6 +448,8 @@ constexpr Duration pause_per_skipped_row = milliseconds(2);
 // time, and doubles their number while they fit into this much memory.
 constexpr std::size_t first_rows_at_once = 16;
 constexpr std::size_t max_row_bytes_at_once = std::size_t{32} << 20;
+// A round deletes this many batches of the entries of retired tables, which takes a few seconds.
+constexpr int max_entry_batches = 256;
 // A locked row must not hold up the other rows for long.
 constexpr Duration purge_page_timeout = seconds(30);
 // A process counts as dead while it reconnects to a server. The purge allows it this time.
@@ -551,6 +554,10 @@ private:
             Task<> purging = purge_page(page.rows);
             co_await purging;
             if (page.rows.size() < query.limit) {
+                if (page.has_retired_tables) {
+                    Task<> deleting = purge_entries();
+                    co_await deleting;
+                }
                 break;
             }
             query.after = page.rows.back().position;
@@ -562,6 +569,24 @@ private:
                               : GrainThresholds::purge_page_size();
             auto sleeping = sleep(is_congested ? min_purge_interval : milliseconds(1));
             co_await sleeping;
+        }
+    }
+
+    // The next round continues, so that a huge table does not keep the rows waiting.
+    Task<> purge_entries()
+    {
+        StoreTables& tables = *context_.store.features().tables;
+        for (int batch = 0; batch < max_entry_batches && !context_.host.is_stopping(); ++batch) {
+            auto deleting = call_store<EntryPurge>([&](auto done) {
+                tables.purge_entries(GrainThresholds::purged_entries_at_once(), done);
+            });
+            EntryPurge const result = co_await deleting;
+            ++(result.status == StoreStatus::done ? round_.finished : round_.skipped);
+            context_.host.runtime().get<GrainMetrics>().purged_entries.add(
+                static_cast<double>(result.deleted));
+            if (!result.has_more || context_.host.runtime().congested_store.load() != nullptr) {
+                break;
+            }
         }
     }
 
@@ -697,7 +722,7 @@ bool try_start_purge_on_demand(GrainHost& host, Store& store)
         return false;
     }
     purging.list_candidates({{}, max_row_time, 1}, [start_once](CandidatePage const& page) {
-        if (!page.rows.empty()) {
+        if (!page.rows.empty() || page.has_retired_tables) {
             start_once();
         }
     });

@@ -10,6 +10,7 @@
 #include "delivery/grain_ids.hpp"
 #include "message/runtime.hpp"
 #include "seams/backoff.hpp"
+#include "store/tables.hpp"
 #include "task/until.hpp"
 #include "transactions/transaction_bugs.hpp"
 
@@ -28,12 +29,51 @@ TransactionMetrics::TransactionMetrics(MetricFamily::Registry& registry)
 
 // -- The write travels
 
+namespace {
+
+List<HandedTable> to_handed_tables(StoreWrite const& write)
+{
+    List<HandedTable> tables;
+    for (MergedTableChange const& change : table_changes_of(write)) {
+        HandedTable table{change.table, change.clears};
+        for (auto const* const entry : change.entries) {
+            auto const& [key, value] = *entry;
+            table.entries.push({Bytes(std::string_view(key)),
+                                value ? Option<Bytes>(Bytes(std::string_view(*value))) : none});
+        }
+        tables.push(std::move(table));
+    }
+    return tables;
+}
+
+std::shared_ptr<TableWrite> to_table_write(List<HandedTable> const& tables)
+{
+    auto write = std::make_shared<TableWrite>();
+    TableChanges changes;
+    for (HandedTable const& table : tables) {
+        TableChange& change = changes[table.tag] = {table.clears};
+        for (auto const& [key, value] : table.entries) {
+            auto& changed = change.entries[std::string(key.view())];
+            if (value.is_some()) {
+                changed = value->view();
+            }
+            write->bytes += key.view().size() + (changed ? changed->size() : 0);
+        }
+    }
+    write->commits.push_back(std::make_shared<TableChanges const>(std::move(changes)));
+    return write;
+}
+
+} // namespace
+
 HandedWrite to_handed_write(GrainContext const& grain, StoreWrite const& write)
 {
     WriteClaim const claim = write.claim.value_or(WriteClaim());
+    bool const has_tables =
+        write.tables && !grain.runtime().should_inject(bugs::hands_over_no_entries);
     return {.grain = id_of(grain),
             .owner = write.claim ? claim.to : grain.storage().store().owner(),
-            .epoch = write.epoch,
+            .epoch = has_tables ? 0 : write.epoch,
             .expect_etag = write.expect_etag,
             .write_id = write.write_id,
             .checksum = write.checksum,
@@ -48,7 +88,10 @@ HandedWrite to_handed_write(GrainContext const& grain, StoreWrite const& write)
             .plain_columns = Bytes(std::string_view(write.columns.plain)),
             .claims = write.claim.has_value(),
             .former_owner = claim.from,
-            .former_write_id = claim.write_id};
+            .former_write_id = claim.write_id,
+            .retires_tables = write.retires_tables,
+            .tables = has_tables ? to_handed_tables(write) : List<HandedTable>(),
+            .epoch_with_tables = has_tables ? write.epoch : 0};
 }
 
 std::shared_ptr<std::vector<GuestWrite>> to_guests(List<HandedWrite> const& writes)
@@ -71,7 +114,12 @@ std::shared_ptr<std::vector<GuestWrite>> to_guests(List<HandedWrite> const& writ
                          .bytes = std::string(one.bytes.view()),
                          .columns = {std::string(one.indexed_columns.view()),
                                      std::string(one.plain_columns.view())},
-                         .purge_at = RowTime(one.purge_at)};
+                         .purge_at = RowTime(one.purge_at),
+                         .retires_tables = one.retires_tables};
+        if (!one.tables.is_empty()) {
+            write.epoch = one.epoch_with_tables;
+            write.tables = to_table_write(one.tables);
+        }
         if (one.claims) {
             write.claim = {one.former_owner, one.former_write_id, one.owner};
         }

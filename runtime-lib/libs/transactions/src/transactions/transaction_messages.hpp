@@ -32,6 +32,15 @@ struct TransactionVerdict {
     JANUS_NUMBERED_FIELDS(kind, error, is_unstorable)
 };
 
+/// A TableChange in a form that can travel between nodes.
+struct HandedTable {
+    std::uint32_t tag = 0;
+    bool clears = false;
+    List<std::tuple<Bytes, Option<Bytes>>> entries = {};
+
+    JANUS_NUMBERED_FIELDS(tag, clears, entries)
+};
+
 /// A GuestWrite in a form that can travel between nodes.
 struct HandedWrite {
     GrainId grain;
@@ -52,10 +61,16 @@ struct HandedWrite {
     bool claims = false; ///< The next two fields are those of a WriteClaim.
     std::uint64_t former_owner = 0;
     std::uint64_t former_write_id = 0;
+    bool retires_tables = false;
+    List<HandedTable> tables = {};
+    /// Takes the place of `epoch` if there are `tables`. A version of Janus that drops them then
+    /// gets a conflict, instead of storing the row without its entries.
+    std::uint64_t epoch_with_tables = 0;
 
     JANUS_NUMBERED_FIELDS(grain, owner, epoch, expect_etag, write_id, checksum, stored_at,
                           next_reminder, purge_at, revision, erase, appends, bytes, indexed_columns,
-                          plain_columns, claims, former_owner, former_write_id)
+                          plain_columns, claims, former_owner, former_write_id, retires_tables,
+                          tables, epoch_with_tables)
 };
 
 /// The writes of the grains that are held, and the reply for which the last of them waits.

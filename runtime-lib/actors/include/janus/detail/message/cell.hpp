@@ -43,8 +43,9 @@ enum class WaitsFor : std::uint8_t {
     work,   // its tasks, its commit, or anything that is not listed here
     others, // other actors
     time,
-    io,    // a file, a database or a blocking call
-    server // the other end of a connection that the actor itself reads and writes
+    io,     // a file, a database or a blocking call
+    server, // the other end of a connection that the actor itself reads and writes
+    entries // the entries of a grain's table; nothing interrupts the grain, not even its tasks
 };
 
 // The condition that a suspended coroutine waits for. It lives in the coroutine's frame. Only the

@@ -118,6 +118,7 @@ struct GrainType {
     /// The messages whose turns, and the activation before them, may be discarded and run again.
     /// They never wait or save, and affect nothing but the state and what the turn sends.
     std::span<std::string_view const> repeatable_messages = {};
+    bool has_tables = false; // some stored field is a `Table`
 };
 
 /// Returns whether the type's `atomic_messages` include this one.

@@ -337,7 +337,8 @@ inline constexpr GrainType grain_type_of{grain_name_of<T>(),
                                          atomic_messages_of<T>(),
                                          atomic_messages_of<T>().empty() ? nullptr
                                                                          : &is_atomic_message,
-                                         repeatable_messages_of<T>()};
+                                         repeatable_messages_of<T>(),
+                                         HasTables<T>};
 
 // Registers a grain type before `main` runs. If any registered type is durable, the program opens
 // the store at startup.

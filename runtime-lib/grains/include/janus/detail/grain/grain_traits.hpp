@@ -219,6 +219,8 @@ template <class T>
 concept IsMovable = actor_traits<T>::is_movable;
 template <class T>
 concept IsPinned = actor_traits<T>::is_pinned;
+template <class T>
+concept HasTables = actor_traits<T>::has_tables;
 
 // A grain can hibernate if its `run` keeps nothing from one message to the next, because the
 // coroutine can then be destroyed and started again.
