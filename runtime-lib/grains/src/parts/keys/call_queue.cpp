@@ -269,6 +269,9 @@ private:
         if (follows_repeated_call(call)) {
             return Progress::parked;
         }
+        if (call.only_reads) {
+            call.key = none;
+        }
         if (call.key.is_some() && !stores_each_turn()) {
             return refuse(CallRefusal::key_not_supported);
         }

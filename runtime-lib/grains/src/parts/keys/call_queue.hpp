@@ -43,6 +43,7 @@ struct CallTerms {
     PlantedBug ignores_key;
     bool is_atomic = true; ///< Otherwise no error undoes the turn.
     bool is_send = false;
+    bool only_reads = false; ///< The key only orders the call, which may run any number of times.
 };
 
 /// A call that has left the mailbox. It speaks the protocol of its caller.

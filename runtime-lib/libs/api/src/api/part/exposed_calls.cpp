@@ -141,6 +141,12 @@ Result<ApiValue> ExposedMessage::read(GrainActivation& grain)
     return case_->read(type_->object_of(outside.body()), envelope_->payload());
 }
 
+Task<Result<ApiValue>> ExposedMessage::read_entries(GrainActivation& grain)
+{
+    return case_->read_entries(type_->object_of(*grain.incarnation().state().object),
+                               envelope_->payload());
+}
+
 void ExposedMessage::report_panic(std::string_view subject, std::exception_ptr const& failure) const
 {
     report_failure(fmt::format("api: {} {}.{}", subject, type_->name, case_->name), failure);
@@ -296,7 +302,11 @@ ApiCall& api_call_in(Envelope& request)
 class PendingExposedCall final : public PendingCall {
 public:
     PendingExposedCall(GrainActivation& grain, ApiCall call) : grain_(grain), call_(std::move(call))
-    {}
+    {
+        if (!call_.key.is_empty()) {
+            load(); // for `terms`
+        }
+    }
 
     // The front end may have ended together with the grain, so only the client knows of a
     // repetition.
@@ -318,7 +328,8 @@ public:
                     call_.sequence != 0 ? std::min(retention, sequence_retention) : retention,
                 .repeated_since = repeated_since,
                 .is_exposed = true,
-                .ignores_key = bugs::repeats_sequence};
+                .ignores_key = bugs::repeats_sequence,
+                .only_reads = loaded_ && loaded_->api_case().only_reads};
     }
 
     Envelope* load() override

@@ -42,6 +42,8 @@ public:
     bool fill_in(Caller const& caller) { return set_caller(*envelope_, caller); }
     /// Runs the arm of a view for the last caller.
     Result<ApiValue> read(GrainActivation& grain);
+    /// Does the same inside a turn, for a case that has `read_entries`.
+    Task<Result<ApiValue>> read_entries(GrainActivation& grain);
     /// Logs a panic of the hook or the view. `subject` precedes the name of the case.
     void report_panic(std::string_view subject, std::exception_ptr const& failure) const;
 

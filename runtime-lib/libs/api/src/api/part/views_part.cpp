@@ -25,6 +25,8 @@ namespace {
 constexpr Duration task_check_interval = milliseconds(100);
 // Views that have taken this long yield to messages, for as long as they have taken.
 constexpr Duration max_view_time = milliseconds(5);
+// Most of a longer time was a wait for the store, during which the messages were waiting anyway.
+constexpr Duration max_table_view_cooldown = milliseconds(100);
 // Feeds and clients have subscribed again within this time after the loss of a process.
 constexpr Duration resubscription_time = seconds(30);
 // A reply to another node must fit into a frame, so it takes no further value beyond this size.
@@ -110,6 +112,7 @@ public:
     {
         TurnScheduler const& scheduler = grain_.incarnation().scheduler();
         changes_.is_counted = false;
+        reading_.reset(); // another turn has come first, so the poll must be authorised again
         if (grain_.phase() != Phase::running || !grain_.is_in_use() ||
             !scheduler.is_between_handlers()) {
             return;
@@ -136,6 +139,29 @@ public:
         reply_to_due_polls();
     }
 
+    Step next_step(bool) override { return reading_ ? Step::begin_turn : Step::proceed; }
+
+    // A view that may read a table needs a turn of its own, because it can wait for the store.
+    Behaviour begin_turn() override
+    {
+        GrainState& state = grain_.incarnation().state();
+        state.promise_no_change();
+        changes_.turns_seen = state.turns_begun;
+        auto const finish = [this, start = precise_now()](TurnResult const&) {
+            send(due_.front(), std::move(reading_->reply));
+            due_.pop_front();
+            reading_.reset();
+            reading_time_ = due_.empty() ? Duration() : reading_time_ + (precise_now() - start);
+            if (reading_time_ > max_view_time) {
+                cooldown_.emplace(grain_.cell(), std::min(std::exchange(reading_time_, {}),
+                                                          max_table_view_cooldown));
+            }
+        };
+        return start_turn(grain_, {TurnCause::view,
+                                   read_into(reading_->reply, reading_->message, due_.front()),
+                                   finish, &due_.front().attempt});
+    }
+
     // A part can change the state without a turn, as when a workflow gets stuck.
     void add_to_commit(Commit& commit) override
     {
@@ -155,6 +181,7 @@ public:
             poll.reply.fail(AskError{AskError::Restarting{}});
         }
         changes_ = {};
+        reading_.reset();
         expiry_.reset();
         cooldown_.reset();
         task_check_.reset();
@@ -186,6 +213,13 @@ private:
         bool is_counted = false;  // the version covers the changes in the next commit
     };
 
+    // The first due poll, which is authorised and waits for its turn or is in it.
+    struct Reading {
+        ExposedMessage message;
+        PollReply reply;
+    };
+
+    Duration precise_now() const { return nanoseconds(grain_.runtime().elapsed_nanoseconds()); }
     bool has_tick() const { return room_ != nullptr && room_->settings().tick > Duration(); }
 
     // A task in the grain's strand may change transient fields. Between handlers, no nursery is
@@ -279,24 +313,24 @@ private:
         }
         cooldown_.reset();
         due_.splice(due_.end(), waiting_);
-        auto const now = [this] { return nanoseconds(grain_.runtime().elapsed_nanoseconds()); };
-        for (Duration const start = due_.empty() ? Duration() : now();
+        for (Duration const start = due_.empty() ? Duration() : precise_now();
              !due_.empty() && !cooldown_;) {
             if (try_reply(due_.front())) {
                 due_.pop_front();
+            } else if (reading_) {
+                return;
             } else {
                 waiting_.splice(waiting_.end(), due_, due_.begin());
             }
-            if (Duration const taken = now() - start; taken > max_view_time) {
+            if (Duration const taken = precise_now() - start; taken > max_view_time) {
                 cooldown_.emplace(grain_.cell(), taken);
             }
         }
     }
 
-    // Returns false if the poll must wait for its Attempt, or for `on_join`.
+    // Returns false if the poll must wait for its Attempt, for `on_join`, or for its turn.
     bool try_reply(AcceptedPoll& poll)
     {
-        Runtime& runtime = grain_.runtime();
         if (poll.attempt.is_waiting() || poll.is_abandoned()) {
             return poll.is_abandoned();
         }
@@ -313,15 +347,24 @@ private:
             return false;
         } else if (verdict != AttemptVerdict::run) {
             reply.result.outcome = ApiOutcome::panicked;
+        } else if (message->api_case().read_entries != nullptr) {
+            reading_.emplace(*std::move(message), std::move(reply));
+            return false;
         } else {
             run_read_only_turn(grain_, {TurnCause::view, read_into(reply, *message, poll),
                                         [](TurnResult) {}, &poll.attempt});
         }
+        send(poll, std::move(reply));
+        return true;
+    }
+
+    void send(AcceptedPoll& poll, PollReply reply) const
+    {
         EffectBuffer* const effects = current().effects;
-        current().effects = runtime.should_inject(bugs::shows_uncommitted_view) ? nullptr : effects;
+        current().effects =
+            grain_.runtime().should_inject(bugs::shows_uncommitted_view) ? nullptr : effects;
         poll.reply.send(std::move(reply));
         current().effects = effects;
-        return true;
     }
 
     // Returns true if a caller begins to join. Callers join one at a time, so that `on_authorize`
@@ -370,7 +413,8 @@ private:
     {
         if (poll.feed == 0 || !message.fill_in({})) {
             message.fill_in(poll.callers[0]);
-            reply.result = read(message, poll.is_local);
+            Task<ApiReply> reading = read(message, poll.is_local);
+            reply.result = co_await reading;
             co_return;
         }
         bool const is_partial = poll.version == changes_.version && poll.fresh_callers > 0;
@@ -381,17 +425,33 @@ private:
              reply.own_values.len() < count && bytes < max_own_values_bytes;) {
             std::int64_t const position = reply.own_values.len();
             message.fill_in(poll.callers[position]);
-            ApiReply value = std::ranges::binary_search(std::as_const(reply.denied), position)
-                                 ? ApiReply{ApiOutcome::denied}
-                                 : read(message, poll.is_local);
+            ApiReply value{ApiOutcome::denied};
+            if (!std::ranges::binary_search(std::as_const(reply.denied), position)) {
+                Task<ApiReply> reading = read(message, poll.is_local);
+                value = co_await reading;
+            }
             bytes += value.reply.reply() != nullptr ? value.reply.reply()->view().size() : 0;
             reply.own_values.push(std::move(value));
         }
     }
 
-    ApiReply read(ExposedMessage& message, bool is_local)
-    try {
-        Result<ApiValue> value = message.read(grain_);
+    Task<ApiReply> read(ExposedMessage& message, bool is_local)
+    {
+        try {
+            if (message.api_case().read_entries == nullptr) {
+                co_return to_reply(message, message.read(grain_), is_local);
+            }
+            Task<Result<ApiValue>> reading = message.read_entries(grain_);
+            Result<ApiValue> value = co_await reading;
+            co_return to_reply(message, std::move(value), is_local);
+        } catch (...) {
+            message.report_panic("the live view", std::current_exception());
+            co_return ApiReply{ApiOutcome::panicked};
+        }
+    }
+
+    static ApiReply to_reply(ExposedMessage const& message, Result<ApiValue> value, bool is_local)
+    {
         if (value.is_error()) {
             return {.reply = TurnOutcome::refused(value.error())};
         }
@@ -401,9 +461,6 @@ private:
         Option<Bytes> bytes = try_store_reply(value->get(), message.api_case().reply->wire);
         return bytes ? ApiReply{.reply = TurnOutcome::replied(*std::move(bytes))}
                      : ApiReply{ApiOutcome::view_too_large};
-    } catch (...) {
-        message.report_panic("the live view", std::current_exception());
-        return {ApiOutcome::panicked};
     }
 
     GrainActivation& grain_;
@@ -414,6 +471,8 @@ private:
     std::list<AcceptedPoll> waiting_; // for an Attempt, or for `on_join`
     std::size_t next_sweep_ = 0;      // the length of `kept_` at which abandoned polls are dropped
     Changes changes_;
+    std::optional<Reading> reading_;
+    Duration reading_time_; // of the turns since the last cooldown, while polls have been due
     std::optional<Countdown> expiry_; // of the first kept poll, or of an earlier one
     std::optional<Countdown> task_check_;
     std::optional<Countdown> cooldown_; // while it runs, the due polls wait

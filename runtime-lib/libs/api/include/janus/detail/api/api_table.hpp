@@ -36,6 +36,10 @@ struct ApiCase {
     Result<ApiValue> (*read)(void* object, void const* message) = nullptr;
     std::span<ErrorFieldWriter const> error_fields = {};
     bool is_input = false;
+    /// Takes the place of `read` in a grain with tables, where the arm may wait for entries.
+    Task<Result<ApiValue>> (*read_entries)(void* object, void const* message) = nullptr;
+    /// The arm of the call can neither change nor send anything, so it may run any number of times.
+    bool only_reads = false;
 };
 
 enum class RoomHook : std::uint8_t { join, leave, tick };
@@ -117,10 +121,32 @@ template <class T, class Protocol, std::size_t index> struct ApiCaseOf {
     static Result<ApiValue> read(void* object, void const* message)
     {
         SlotOwner<Value> owner;
+        run_view(*static_cast<T*>(object), with_reply(message, owner));
+        return reply_in(owner);
+    }
+
+    static Task<Result<ApiValue>> read_entries(void* object, void const* message)
+    {
+        SlotOwner<Value> owner;
+        owner.slot->waiter = &current_cell(); // so that the reply is not held back for a commit
+        {
+            Message copy = with_reply(message, owner);
+            auto reading = static_cast<T*>(object)->janus_view(copy);
+            co_await reading;
+        }
+        co_return reply_in(owner);
+    }
+
+    static Message with_reply(void const* message, SlotOwner<Value>& owner)
+    {
         begin_sending(*owner.slot, 2);
         Protocol copy = *static_cast<Protocol const*>(message);
         janus::as<Case>(copy).*reply_field<Case>::pointer = ReplyOf<Case>::adopt(owner.slot);
-        run_view(*static_cast<T*>(object), Message{std::move(copy)});
+        return Message{std::move(copy)};
+    }
+
+    static Result<ApiValue> reply_in(SlotOwner<Value>& owner)
+    {
         if (!owner.slot->has_reply()) {
             return AskError{AskError::NoReply{}};
         }
@@ -283,6 +309,15 @@ template <class T> struct ApiTypeOf {
                      &api_value_type<typename Of::Value>, &authorize_message<T, Protocol>};
             if constexpr (is_view) {
                 next->read = &Of::read;
+                if constexpr (HasTables<T> && requires(T& grain, typename Traits::message& view) {
+                                  grain.janus_view(view).await_ready();
+                              }) {
+                    next->read_entries = &Of::read_entries;
+                }
+            }
+            if constexpr (requires { Traits::exposed_reads; }) {
+                next->only_reads = is_case_listed(detail::span_of(Traits::exposed_reads),
+                                                  name_of_type<Protocol>(), name);
             }
             next->error_fields = error_fields_in<Traits>();
             next->is_input = is_input;
