@@ -1,6 +1,7 @@
 #pragma once
 // Janus's `SortedMap[K, V]`.
 
+#include <cstdint>
 #include <initializer_list>
 #include <tuple>
 
@@ -69,17 +70,55 @@ public:
     }
 
     /// Returns the entries with `low <= key < high` in order. There are none if `high <= low`.
-    List<Entry> range(K const& low, K const& high) const
-    {
-        return entries_from(low, [&high](K const& key) { return detail::comes_before(key, high); });
-    }
+    List<Entry> range(K const& low, K const& high) const { return range(low, high, INT64_MAX); }
     /// Returns the entries whose keys are in a `Range`, in order.
     template <class Keys> List<Entry> range(Keys const& wanted) const
     {
-        return entries_from(*wanted.begin(), [&wanted](K key) { return wanted.contains(key); });
+        return entries_from(
+            lower_bound(*wanted.begin()), [&wanted](K key) { return wanted.contains(key); },
+            INT64_MAX);
+    }
+    /// Returns the first `limit` entries with `low <= key < high` in order. This and the following
+    /// methods panic with P001 if `limit` is negative.
+    List<Entry> range(K const& low, K const& high, Index limit) const
+    {
+        return entries_from(
+            lower_bound(low), [&high](K const& key) { return detail::comes_before(key, high); },
+            checked(limit));
+    }
+    /// Returns the `limit` entries that follow `key`, in ascending order.
+    List<Entry> after(K const& key, Index limit) const
+    {
+        return entries_from(upper_bound(key), [](K const&) { return true; }, checked(limit));
+    }
+    /// Returns the `limit` entries that precede `key`, in descending order.
+    List<Entry> before(K const& key, Index limit) const
+    {
+        std::int64_t const count = checked(limit);
+        List<Entry> found;
+        for (auto place = lower_bound(key); place != this->begin() && found.len() < count;) {
+            place = place.previous();
+            found.push(*place);
+        }
+        return found;
+    }
+    /// Removes the first `limit` entries with `low <= key < high`, and returns whether more remain.
+    bool remove_range(K low, K high, Index limit)
+    {
+        for (Entry const& entry : range(low, high, limit)) {
+            this->remove(std::get<0>(entry));
+        }
+        return !range(low, high, 1).is_empty();
     }
 
 private:
+    static std::int64_t checked(Index limit)
+    {
+        if (limit.value < 0) {
+            detail::panic_count(limit.value, limit.where);
+        }
+        return limit.value;
+    }
     auto lower_bound(K const& key) const
     {
         return this->is_empty() ? this->end() : this->table_.get()->lower_bound(key);
@@ -96,10 +135,11 @@ private:
     {
         return place == this->begin() ? Option<Entry>() : Option<Entry>(*place.previous());
     }
-    template <class F> List<Entry> entries_from(K const& low, F is_wanted) const
+    template <class Iterator, class F>
+    List<Entry> entries_from(Iterator place, F is_wanted, std::int64_t limit) const
     {
         List<Entry> found;
-        for (auto place = lower_bound(low); place != this->end() && is_wanted(std::get<0>(*place));
+        for (; place != this->end() && found.len() < limit && is_wanted(std::get<0>(*place));
              ++place) {
             found.push(*place);
         }
