@@ -518,6 +518,25 @@ constexpr Explanation explanations[] = {
      "    end\n"
      "    println(total)\n"
      "end\n"},
+    {Code::S3030,
+     "The entries of a `Table` stay in the store. A table is therefore a stored `var` of a\n"
+     "grain, and never a value. Call its methods, or pass it to a parameter of its type. To\n"
+     "send entries, read a page with `range`, `after` or `before`.",
+     "message LogMsg { Count(Reply[i64]) }\n"
+     "grain Log implements LogMsg do\n"
+     "    var lines: Table[i64, String]\n"
+     "    receive do | Count(reply) => reply.send(lines.len) end\n"
+     "end\n"
+     "func main() do println(Log().ask(.Count) ?? 0) end\n"},
+    {Code::S3031,
+     "Only a turn of its grain can use a table, and reading one needs code that can wait for\n"
+     "the store. Read in the arm or the hook, and pass the entries on.",
+     "message LogMsg { Add(i64) }\n"
+     "grain Log implements LogMsg do\n"
+     "    var seen: Table[i64, bool]\n"
+     "    receive do | Add(n) when not seen.contains(n) => seen.set(n, true) end\n"
+     "end\n"
+     "func main() do Log().send(.Add(1)) end\n"},
     {Code::S3020,
      "A reminder calls the hook `on_reminder`. In a grain without that hook it never fires.\n"
      "Add `on_reminder(name, scheduled_at) do … end` to the grain.",

@@ -27,6 +27,7 @@ constexpr std::pair<std::string_view, std::string_view> component_headers[] = {
     {"janus/regex.hpp", "regex"},
     {"janus/grain.hpp", "grains"},
     {"janus/grain_ref.hpp", "grains"},
+    {"janus/table.hpp", "grains"},
     {"janus/cluster.hpp", "cluster"},
     {"janus/group.hpp", "cluster"},
     {"janus/sim.hpp", "sim"},

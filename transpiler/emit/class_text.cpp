@@ -246,7 +246,7 @@ std::string api_traits(cpp::Actor const& actor)
     cpp::Api const& api = *actor.api;
     return fmt::format("static constexpr std::string_view api_name = \"{}\";\n", api.name) +
            names_text("exposed_calls", api.calls) + names_text("exposed_views", api.views) +
-           names_text("exposed_inputs", api.inputs) +
+           names_text("exposed_inputs", api.inputs) + names_text("exposed_reads", api.reads) +
            constant_text("std::int64_t", "tick_ms", api.tick_ms) +
            constant_text("std::int64_t", "grace_ms", api.grace_ms) +
            flag_text("reads_viewers", api.reads_viewers) +
@@ -439,6 +439,7 @@ std::string actor_traits_text(cpp::Actor const& actor)
     }
     facts += names_text("reentrant", actor.reentrant);
     facts += names_text("atomic", actor.atomic);
+    facts += flag_text("has_tables", actor.has_tables);
     facts += flag_text("has_transient_state", actor.has_transient_state);
     facts += flag_text("initial_state_varies", actor.initial_state_varies);
     facts += flag_text("upgraded_state_varies", actor.upgraded_state_varies);

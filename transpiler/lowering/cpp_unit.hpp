@@ -143,8 +143,9 @@ struct Api {
     std::vector<std::string> calls;
     std::vector<std::string> views;
     std::vector<std::string> inputs;
-    std::string tick_ms;  // empty if it is not set
-    std::string grace_ms; // empty if it is not set
+    std::vector<std::string> reads; // the calls that can do nothing but reply
+    std::string tick_ms;            // empty if it is not set
+    std::string grace_ms;           // empty if it is not set
     bool reads_viewers = false;
     std::vector<std::string> error_fields; // each is a `janus::ErrorField`
 };
@@ -181,6 +182,7 @@ struct Actor {
     std::string inbox;               // the name of the parameter of `run`
     bool grain = false;
     bool durable = false;
+    bool has_tables = false;
     bool initial_state_varies = false;
     bool upgraded_state_varies = false;
     bool has_transient_state = false; // a migration would reset a variable, or drop a `Reply`

@@ -53,6 +53,7 @@ std::unique_ptr<Program> analyze(std::vector<ModuleInput> const& modules,
         mark_impure_impl_calls(*program);
         find_on_demand_globals(*program);
         find_unchanged_state(*program);
+        find_reading_calls(*program);
         find_retyped_fields(*program);
         find_column_origins(*program);
         find_refusals(*program);

@@ -64,10 +64,12 @@ static std::optional<cpp::Api> lower_api(ModuleContext const& module, Actor cons
     cpp::Api made;
     made.name = grain.name;
     for (ExposedCase const& one : grain.exposed) {
-        (one.is_view    ? made.views
-         : one.is_input ? made.inputs
-                        : made.calls)
-            .push_back(fmt::format("{}.{}", one.protocol->variants->name, one.message->name));
+        std::string const name =
+            fmt::format("{}.{}", one.protocol->variants->name, one.message->name);
+        (one.is_view ? made.views : one.is_input ? made.inputs : made.calls).push_back(name);
+        if (one.only_reads) {
+            made.reads.push_back(name);
+        }
     }
     made.tick_ms = optional_number(grain.options.tick_ms);
     made.grace_ms = optional_number(grain.options.grace_ms);
@@ -263,6 +265,10 @@ private:
 
     std::optional<cpp::Expr> initial(Field const& field, cpp::Field const& member)
     {
+        if (is_table(field.type)) {
+            std::string_view const name = field.stored_as.empty() ? field.name : field.stored_as;
+            return cpp::construct("", {cpp::name(lowering::quoted(name))});
+        }
         if (!field.initial) {
             return zero_value(field.type);
         }
@@ -512,6 +518,7 @@ private:
         made_.persist_interval_ms = optional_number(actor_.options.persist_interval_ms);
         made_.initial_state_varies = actor_.state_variation == StateVariation::initial;
         made_.upgraded_state_varies = actor_.state_variation == StateVariation::upgraded;
+        made_.has_tables = actor_.has_tables();
         made_.is_movable = actor_.options.is_movable;
         made_.is_pinned = actor_.options.is_pinned;
         made_.refuses_unknown = actor_.options.refuses_unknown;

@@ -138,7 +138,12 @@ public:
         TypeRef type =
             written ? TypeReader{environment_, context}.read_tagged(written, tag) : nullptr;
         Field field{name.text, name.span, type};
-        if (value) {
+        if (value && is_table(type)) {
+            environment_.report(
+                diagnostic(Code::S3030, value->span, "a table has no initial value")
+                    .suggest("remove the value, because a table starts empty")
+                    .fix({{{written->span.file, written->span.end, value->span.end}, ""}}));
+        } else if (value) {
             BodyChecker body{environment_, scope_, actor_};
             field.initial = body.check(value, type);
             body.finish();

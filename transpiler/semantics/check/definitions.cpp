@@ -361,7 +361,11 @@ Stmt* make_script_values(Environment& environment, ScriptValue& shared)
 
 void report_immutable(Environment& environment, Local& local, Diagnostic problem)
 {
-    if (!local.copied_from.empty()) {
+    if (is_table(local.type)) {
+        problem.suggest(local.reference ? fmt::format("give the parameter the type `&mut {}`",
+                                                      to_string(local.type))
+                                        : "declare it with `var`");
+    } else if (!local.copied_from.empty()) {
         problem.suggest(std::string(help_for_copied_part))
             .fix({insert_before(local.copied_from, "&mut ")}, "borrow the value with `&mut`");
     }

@@ -13,7 +13,7 @@ Function* WaitingVariants::find(Function& function, WaitingParameters waiting, M
     if (auto const origin = origins_.find(&function); origin != origins_.end()) {
         original = origin->second.function;
         for (std::size_t at = 0; at < waiting.size(); ++at) {
-            waiting[at] = waiting[at] || origin->second.waiting[at];
+            waiting[at] = std::max(waiting[at], origin->second.waiting[at]);
         }
     }
     auto const [entry, fresh] = made_.try_emplace({original, waiting, user}, nullptr);
@@ -62,7 +62,8 @@ Function* WaitingVariants::make_library_version(Function& original,
         return nullptr;
     }
     Function& made = copy(original, waiting);
-    made.suspends = true;
+    made.suspends = std::ranges::contains(waiting, Waiting::for_anything);
+    made.reads_tables = std::ranges::contains(waiting, Waiting::for_tables);
     return &made;
 }
 
@@ -75,7 +76,8 @@ Function& WaitingVariants::copy(Function& original, WaitingParameters const& wai
     made.defaults.assign(made.parameters.size(), nullptr); // the calls already contain the defaults
     for (std::size_t at = 0; at < made.parameters.size(); ++at) {
         Local& parameter = environment_.program.locals.emplace_back(*made.parameters[at]);
-        if (waiting[at]) {
+        if (waiting[at] != Waiting::never) {
+            parameter.only_reads = waiting[at] == Waiting::for_tables;
             auto const parts = parameter.type->arguments;
             parameter.type = environment_.types.composite(
                 TypeKind::function, {parts.begin(), parts.end()}, /*suspends=*/true);

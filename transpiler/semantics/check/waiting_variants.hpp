@@ -12,8 +12,11 @@
 
 namespace janus::semantics {
 
-/// One flag per parameter, which is set if the argument is a function that suspends.
-using WaitingParameters = std::vector<bool>;
+/// Describes why a function suspends. Each level may include the ones before it.
+enum class Waiting : std::uint8_t { never, for_tables, for_anything };
+
+/// Says for each parameter whether the argument is a function that suspends.
+using WaitingParameters = std::vector<Waiting>;
 
 class WaitingVariants {
 public:

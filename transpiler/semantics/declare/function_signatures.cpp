@@ -126,9 +126,11 @@ Local* make_parameter(Environment& environment, ast::Parameter const& syntax, Ty
         type = ast::as<ast::WrappedType>(*type).inner;
     }
     local->reference = local->reference || (!is_self && syntax.mut && syntax.reference);
-    local->type = reader.read(type);
+    local->type = is_self ? reader.read(type) : reader.read_or_table(type);
     local->self = is_self;
     local->mutable_ = is_self || local->reference;
+    // A table is never copied, so a parameter that only reads it is a reference too.
+    local->reference = local->reference || is_table(local->type);
     return local;
 }
 

@@ -136,11 +136,33 @@ TypeRef TypeReader::read_tagged(ast::Type const* type, MemoryTag& tag)
         if (named->path.size() == 2 && named->arguments.size() == 1) {
             tag = memory_tag(named->path[0].text, named->path[1].text);
             if (tag != MemoryTag::none) {
-                return read(named->arguments[0]);
+                return read_or_table(named->arguments[0]);
             }
         }
     }
+    return read_or_table(type);
+}
+
+TypeRef TypeReader::read_or_table(ast::Type const* type)
+{
+    place_of_table_ = type;
     return read(type);
+}
+
+TypeRef TypeReader::table(ast::NamedType const& type, std::vector<TypeRef> arguments)
+{
+    Symbol const symbol{.kind = SymbolKind::structure, .structure = environment_.builtins.table};
+    record_symbol(environment_, type.path[0].span, symbol);
+    if (&type == place_of_table_) {
+        return apply(symbol, std::move(arguments), type.span);
+    }
+    environment_.report(
+        diagnostic(Code::S3030, type.span,
+                   "a `Table` can only be a field of a grain, or a parameter of a function")
+            .note("its entries stay in the store, so it cannot be copied, sent or nested")
+            .suggest("write `SortedMap[K, V]` for a value, `[(K, V)]` for a page of entries, or "
+                     "one table with the key `(A, B)` for a table of tables"));
+    return environment_.error_type();
 }
 
 // -- named types
@@ -177,6 +199,9 @@ TypeRef TypeReader::read_named(ast::NamedType const& type)
     }
     if (type.path.size() == 1) {
         TypeRef const found = find_named(type.path[0].text, arguments, type.span);
+        if (!found && type.path[0].text == "Table") {
+            return table(type, std::move(arguments));
+        }
         return found ? found : unknown(type.path[0].text, type.path[0].span);
     }
     Symbol const symbol = find_path(type.path, /*reports_private=*/true);

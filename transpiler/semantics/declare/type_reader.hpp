@@ -31,6 +31,8 @@ public:
     TypeReader(Environment& environment, TypeContext&& context) = delete;
 
     TypeRef read(ast::Type const* type);
+    /// Reads the type of a state field or a function's parameter, which may also be a `Table`.
+    TypeRef read_or_table(ast::Type const* type);
     /// Returns the named trait as a type of kind `dyn`. Returns null, silently, for any other type.
     TypeRef trait(ast::Type const& type);
     /// Reads a parameter of a function type. Unlike `read`, it accepts `&mut T`.
@@ -53,6 +55,7 @@ public:
 
 private:
     TypeRef read_named(ast::NamedType const& type);
+    TypeRef table(ast::NamedType const& type, std::vector<TypeRef> arguments);
     TypeRef read_result(ast::ResultType const& type);
     TypeRef builtin(std::string_view name, std::vector<TypeRef> const& arguments, Span span);
     TypeRef apply_alias(AliasEntity& alias, std::vector<TypeRef> const& arguments, Span span);
@@ -71,6 +74,7 @@ private:
 
     Environment& environment_;
     TypeContext const& context_;
+    ast::Type const* place_of_table_ = nullptr; // the one node that may name `Table`
 };
 
 /// Returns the memory tag that a path such as `Volatile.Ephemeral` names, or `MemoryTag::none`.

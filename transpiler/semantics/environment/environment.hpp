@@ -117,6 +117,9 @@ struct Builtins {
     Struct* set = nullptr;
     Struct* deque = nullptr;
     Struct* sorted_map = nullptr;
+    Struct* table = nullptr;
+    Function* discard_entry = nullptr; // a table's `remove` without a result, which reads nothing
+    Function* table_cursor = nullptr;
     Struct* priority_queue = nullptr;
     Struct* option = nullptr; // holds only the methods, because options have their own `TypeKind`
     Struct* result = nullptr;

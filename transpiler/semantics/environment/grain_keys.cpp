@@ -45,6 +45,27 @@ static std::string_view ambiguity_of(Environment& environment, TypeRef type)
     return {};
 }
 
+std::optional<std::string> why_not_table_key(Environment& environment, TypeRef type)
+{
+    return find_rejected_part(environment.types, type, [&](ValuePart part) -> PartVerdict {
+        using enum TypeKind;
+        TypeKind const kind = part.type->kind;
+        if (kind <= character || kind == parameter || kind == error ||
+            is_library_type(part.type, {"Bytes", "Duration", "String", "Timestamp"})) {
+            return AcceptPart{};
+        }
+        if (kind != tuple && kind != unique) {
+            return RejectPart{fmt::format("the store cannot sort `{}`", to_string(part.type))};
+        }
+        if (own_operation(environment, part.type, environment.builtins.ord) ||
+            own_operation(environment, part.type, environment.builtins.eq)) {
+            return RejectPart{fmt::format(
+                "`{}` has its own comparison, which the store cannot call", to_string(part.type))};
+        }
+        return InspectPart{};
+    });
+}
+
 std::optional<std::string> why_key_is_ambiguous(Environment& environment, TypeRef type)
 {
     return find_rejected_part(environment.types, type, [&](ValuePart part) -> PartVerdict {

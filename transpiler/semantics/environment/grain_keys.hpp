@@ -13,4 +13,8 @@ namespace janus::semantics {
 /// advice. Returns null if neither can happen.
 std::optional<std::string> why_key_is_ambiguous(Environment& environment, TypeRef type);
 
+/// Returns why the type cannot be the key of a table, or nothing if it can. The rule matches
+/// `janus::detail::is_table_key`.
+std::optional<std::string> why_not_table_key(Environment& environment, TypeRef type);
+
 } // namespace janus::semantics

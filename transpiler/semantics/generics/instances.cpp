@@ -130,6 +130,17 @@ public:
                        "cannot be the key of a grain");
     }
 
+    Problem operator()(need::TableKey) const
+    {
+        Problem found = because(why_not_table_key(environment_, type_), Code::S3030,
+                                "cannot be the key of a table");
+        if (found) {
+            found->suggest("use a number, `bool`, `char`, `String`, `Bytes`, `Duration`, "
+                           "`Timestamp`, or a tuple of those");
+        }
+        return found;
+    }
+
     Problem operator()(need::FitsLiteral const& need) const
     {
         if (literal_fits(*need.literal, type_)) {

@@ -97,7 +97,10 @@ public:
             bind(*parameter);
         }
         for (Field const& field : actor.state) {
-            if (actor.grain && !field.transient) {
+            if (is_table(field.type)) {
+                require(need::TableKey{}, {field.type->arguments[0]}, field.span);
+                require(need::Storable{}, {field.type->arguments[1]}, field.span);
+            } else if (actor.grain && !field.transient) {
                 require(need::Storable{.may_be_transient = true}, {field.type}, field.span);
             } else if (actor.grain && is_session_field(field)) {
                 require(need::Storable{.is_session = true}, {field.type}, field.span);

@@ -36,6 +36,8 @@ struct Storable {
 };
 /// Two values of the type, which is a grain's key, are equal exactly if their encodings are.
 struct CanonicalKey {};
+/// The stored form of the type, which is a table's key, sorts as its values do.
+struct TableKey {};
 /// The type's range includes a literal.
 struct FitsLiteral {
     Integer const* literal = nullptr;
@@ -83,7 +85,7 @@ using Need = std::variant<need::ZeroValue, need::Sendable, need::RemoteArgument,
                           need::Printable, need::JsonEncodable, need::JsonDecodable, need::SqlValue,
                           need::SqlRow, need::ErrorType, need::Droppable, need::Bound,
                           need::TraitObject, need::TraitMethod, need::Instance,
-                          need::UnchangedReceiver, need::BlockingArgument>;
+                          need::UnchangedReceiver, need::BlockingArgument, need::TableKey>;
 
 struct Requirement {
     Need need;

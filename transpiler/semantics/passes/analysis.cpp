@@ -184,6 +184,7 @@ private:
         Diagnostics& diagnostics = environment_.diagnostics;
         warn_of_unread_results(environment_, owner, dropped_by(owner));
         check_sent_values(owner, diagnostics);
+        check_tables(program, owner, diagnostics);
         check_early_replies(owner, diagnostics);
         check_posted_messages(owner, diagnostics);
         std::ranges::copy(check_metric_calls(owner, diagnostics),

@@ -16,9 +16,9 @@
 //   Generated code omits default arguments, so C++ must declare the same defaults, with or without
 //   `@options`. tests/compiler/golden/library_defaults.py compares them.
 // - `@pure`, or any of `@clock`, `@random`, `@io`, `@output`, `@panics`, `@sends`, `@watches`,
-//   `@creates_reply`, `@saves` and `@erases`: all the effects of the function, apart
-//   from those of the code that it is given; see `EffectKind`. A method without such an attribute
-//   has those of its struct. Any other unmarked function may do anything.
+//   `@creates_reply`, `@saves`, `@erases` and `@reads_table`: all the effects of the function,
+//   apart from those of the code that it is given; see `EffectKind`. A method without such an
+//   attribute has those of its struct. Any other unmarked function may do anything.
 //
 // A line `use cpp "janus/…"` names the header of the declarations that follow it.
 
@@ -48,6 +48,7 @@ constexpr std::pair<std::string_view, EffectSet> effect_attributes[] = {
     {"sends", {EffectKind::sends}},
     {"watches", {EffectKind::watches, EffectKind::uses_self}},
     {"creates_reply", {EffectKind::creates_reply}},
+    {"reads_table", {EffectKind::reads_table}},
     {"saves", {EffectKind::saves, EffectKind::changes_grain, EffectKind::uses_self}},
     {"erases", {EffectKind::erases, EffectKind::changes_grain, EffectKind::uses_self}},
 };
@@ -150,6 +151,7 @@ void read_library_facts(Environment& environment)
         if (function.kind == FunctionKind::builtin) {
             LibraryFacts const& own = facts.at(environment.function_syntax.at(&function).syntax);
             function.declared_effects = own.effects;
+            function.reads_tables = own.effects.has({EffectKind::reads_table});
             function.role = own.role;
             function.cpp_options = own.options;
         }
@@ -274,6 +276,14 @@ void record_library_defaults(Environment& environment, Declarations const& decla
     }
 }
 
+/// Removes a method that only the compiler calls from its struct, and returns it.
+Function* hide_method(Struct& owner, std::string_view name)
+{
+    Function* const method = *std::ranges::find(owner.methods, name, &Function::name);
+    std::erase(owner.methods, method);
+    return method;
+}
+
 } // namespace
 
 void find_builtins(Environment& environment)
@@ -293,6 +303,7 @@ void find_builtins(Environment& environment)
     builtins.set = structure("Set");
     builtins.deque = structure("Deque");
     builtins.sorted_map = structure("SortedMap");
+    builtins.table = structure("Table");
     builtins.priority_queue = structure("PriorityQueue");
     builtins.option = structure("Option");
     builtins.result = structure("Result");
@@ -353,6 +364,12 @@ void declare_prelude(Environment& environment, Declarations& declarations)
     environment.prelude.names.erase("Iterable");
     environment.prelude.names.erase("Comparison");
     environment.prelude.names.erase("List"); // Programs write `[T]`.
+    // Programs that are older than tables use this name for cases and for implied structs, so only
+    // `TypeReader` knows it.
+    environment.prelude.names.erase("Table");
+    environment.prelude.names.erase("TableCursor");
+    environment.builtins.discard_entry = hide_method(*environment.builtins.table, "discard");
+    environment.builtins.table_cursor = hide_method(*environment.builtins.table, "cursor");
 }
 
 } // namespace janus::semantics

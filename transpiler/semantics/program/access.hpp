@@ -31,6 +31,7 @@ enum class EffectKind : std::uint8_t {
     changes_grain, ///< Affects the grain's row other than by writing to a field.
     saves,         ///< Commits the grain's state.
     erases,        ///< Resets the grain's state, and deletes its row.
+    reads_table,   ///< Reads entries from the store, while none of the grain's other code runs.
     dispatches,    ///< Calls a method of a trait through a bound or a `&dyn`.
     runs_defaults, ///< Creates a value whose fields get their defaults implicitly.
     unknown,       ///< Runs code that the compiler cannot see, which may do anything.

@@ -123,6 +123,8 @@ struct Local {
     bool is_emptied = false;
     /// The initial value is known to refer to a grain, although its type is `ActorRef`.
     bool names_grain = false;
+    /// The local is a parameter, whose function suspends only to read tables.
+    bool only_reads = false;
     /// For a name in a pattern, the matched place that `&mut` could lend instead; otherwise empty.
     Span copied_from = {};
     /// The name from `@was`, under which a workflow stores the local; otherwise empty.

@@ -148,6 +148,12 @@ inline bool is_map(TypeRef type)
            (type->structure->name == "HashMap" || type->structure->name == "SortedMap");
 }
 
+/// Returns whether the type is the prelude's `Table`. It may be null.
+inline bool is_table(TypeRef type)
+{
+    return type && type->structure && type->structure->builtin && type->structure->name == "Table";
+}
+
 /// Returns whether the type is an `Iter`, whose adapters run their functions later.
 inline bool is_iterator(TypeRef type)
 {
@@ -236,6 +242,8 @@ struct Function : Entity {
     bool can_yield = false;            // never waits, but reaches a loop that may end the turn
     bool only_yields = false;          // suspends only because such a loop does end the turn
     bool is_kept_plain = false;        // can yield, but is used where suspending is impossible
+    bool reads_tables = false;         // reads a table, or calls a function that does
+    bool only_reads = false;           // suspends only for that, so no other code runs meanwhile
     std::vector<WaitCause> wait_causes;
     /// The original, if this is its variant for suspending callbacks.
     Function const* variant_of = nullptr;
@@ -409,6 +417,7 @@ struct ExposedCase {
     source::Span span;          ///< The name in the annotation.
     bool is_view = false;       ///< Listed under `views`.
     bool is_input = false;      ///< Listed under `inputs`.
+    bool only_reads = false;    ///< A call that can do nothing but reply.
 };
 
 struct WorkflowSteps;
@@ -469,6 +478,11 @@ struct Actor : Entity {
     [[nodiscard]] bool has_atomic_arm() const
     {
         return std::ranges::any_of(arms, [](Arm const& arm) { return arm.atomic.has_value(); });
+    }
+
+    [[nodiscard]] bool has_tables() const
+    {
+        return std::ranges::any_of(state, is_table, &Field::type);
     }
 
     [[nodiscard]] bool has_hook(ast::HookKind wanted) const

@@ -248,7 +248,7 @@ constexpr std::string_view run_form = "step.run(\"name\", || do … end)?";
 void check_segment_call(Program const& program, Call& call, Problems& problems)
 {
     Function const& callee = *call.function;
-    if (callee.suspends && !callee.only_yields) {
+    if (callee.suspends && !callee.only_yields && !callee.only_reads) {
         std::string const form = !callee.module && callee.name == "sleep"
                                      ? "step.sleep(\"name\", time)?"
                                      : "step.run(\"name\", || …)?";

@@ -56,6 +56,7 @@ constexpr std::pair<std::string_view, std::string_view> sections_of_types[] = {
     {"SqlDatabase", "sql.md#`sql.Database"},
     {"SqlStatement", "sql.md#Stand-ins"},
     {"String", "strings.md"},
+    {"Table", "collections.md#Tables"},
     {"Timestamp", "time.md#Timestamps"},
 };
 

@@ -83,7 +83,7 @@ public:
             return;
         }
         for_each_child(*slot, *this);
-        found = found || (is_read_ && waits(*slot));
+        found = found || (is_read_ && lets_others_run(*slot));
     }
     void visit(Stmt*& slot) override
     {

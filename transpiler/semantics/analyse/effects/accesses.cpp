@@ -368,7 +368,7 @@ static Accesses accesses_of_body(Function const& function)
     collector.visit(body);
     Accesses noticed;
     noticed.add_flags(collector.recorder.found);
-    noticed.waits = noticed.waits || function.suspends;
+    noticed.waits = noticed.waits || (function.suspends && !function.only_reads);
     for (Access const& access : collector.recorder.found.places) {
         Local const* const local = access.path.local;
         bool const is_own_copy = local && !local->reference && !local->self &&
@@ -664,10 +664,10 @@ private:
                    !local->reference && !(local->self && borrows_self);
         });
         found.add(own);
-        has_waiting = has_waiting || function.suspends;
+        bool const lets_makers_run = function.suspends && !function.only_reads;
+        has_waiting = has_waiting || lets_makers_run;
         for (Access const& access : own.places) {
-            if (Local* const local = access.path.local;
-                local && !local->self && function.suspends) {
+            if (Local* const local = access.path.local; local && !local->self && lets_makers_run) {
                 of_makers.places.insert({{local, nullptr, local->type, {}}, Access::Kind::write});
             }
         }

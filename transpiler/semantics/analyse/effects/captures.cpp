@@ -149,8 +149,8 @@ public:
         std::unordered_set<Local const*> reported;
         for (CreatedClosure const& made : created_) {
             for (Local const* local : made.closure->captures) {
-                if (local->reference && (made.closure->kept || local->stands_for) &&
-                    reported.insert(local).second) {
+                if (local->reference && !is_table(local->type) &&
+                    (made.closure->kept || local->stands_for) && reported.insert(local).second) {
                     diagnostics_.add(
                         diagnostic(Code::S6001, local->span,
                                    "a closure uses `{}`, which is a `&mut` reference", local->name)

@@ -281,7 +281,7 @@ Accesses effects_of_node(Expr const& node)
         break;
     }
     add_impls_of_operands(node, found);
-    found.waits = found.waits || waits(node);
+    found.waits = found.waits || lets_others_run(node);
     return found;
 }
 

@@ -91,6 +91,8 @@ void infer_suspension(Program& program, diagnostics::Diagnostics& diagnostics,
 
 /// Returns whether the expression itself can suspend. Its operands are not considered.
 bool waits(Expr const& expression);
+/// Works like `waits`, but returns false if the expression suspends only to read tables.
+bool lets_others_run(Expr const& expression);
 /// Returns whether the statement is a `for` loop over a channel.
 bool receives(Stmt const& loop);
 

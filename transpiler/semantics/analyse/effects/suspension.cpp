@@ -8,6 +8,8 @@
 #include "semantics/program/report.hpp"
 #include "semantics/program/value_parts.hpp"
 
+#include <ranges>
+
 namespace janus::semantics {
 
 // -- queries
@@ -69,6 +71,23 @@ bool waits(Expr const& expression)
     }
 }
 
+/// Returns whether the value is a parameter whose function suspends only to read tables.
+static bool is_reading_parameter(Expr const& value)
+{
+    return value.kind == ExprKind::local && as<LocalRef>(value).local->only_reads;
+}
+
+bool lets_others_run(Expr const& expression)
+{
+    if (expression.kind != ExprKind::call_value) {
+        return waits(expression) &&
+               !(expression.kind == ExprKind::call && as<Call>(expression).function->only_reads);
+    }
+    Expr const& callee = *as<CallValue>(expression).callee;
+    Function const* const known = named_function(callee);
+    return waits(expression) && !is_reading_parameter(callee) && !(known && known->only_reads);
+}
+
 // -- wait sites
 // The input of the suspension analysis: every unit of code, with the sites in it that wait or call
 // a function. Not thread-safe for one program.
@@ -81,6 +100,7 @@ struct WaitSite {
     std::string what;           // describes the site in a message, for example "`ask`"
     Function* callee = nullptr; // the function that is called; null unless the site is a call
     bool* may_yield = nullptr;  // receives whether the loop yields; null unless the site is a loop
+    bool only_reads = false;    // the site calls a parameter that suspends only to read tables
 };
 
 /// Code that suspends as a whole or not at all.
@@ -92,6 +112,7 @@ struct WaitUnit {
     bool may_yield = false; // whether its loops may end the turn
     std::vector<WaitSite> sites;
     WaitSite const* cause = nullptr;
+    bool* suspends_to_read = nullptr; // replaces `suspends` in code that may wait only for tables
 };
 
 /// A function used as a value.
@@ -152,10 +173,12 @@ std::optional<std::int64_t> constant_trip_count(For const& loop)
     return std::max<std::int64_t>(*high - *low, 1);
 }
 
-/// Returns whether the parameter has a function type that is not `async`.
+/// Returns whether the parameter has a function type that is not `async`, or is that only so that
+/// it can read tables.
 bool takes_plain_function(Local const* parameter)
 {
-    return parameter->type && parameter->type->kind == TypeKind::function && !parameter->type->flag;
+    return parameter->type && parameter->type->kind == TypeKind::function &&
+           (!parameter->type->flag || parameter->only_reads);
 }
 
 /// Fills in `WaitSites`, and sets `in_loop` of sends. Reports nothing.
@@ -353,8 +376,11 @@ private:
         for (Arm& arm : actor.arms) {
             collect_forbidden(arm.guard, "a guard", "do it in the arm and test the result there");
             if (serves_view(actor, arm)) {
-                collect_forbidden(arm.body, "the arm of a live view",
-                                  "do it in a call, and keep its result in a field");
+                WaitUnit unit;
+                unit.place = "the arm of a live view";
+                unit.help = "do it in a call, and keep its result in a field";
+                unit.suspends_to_read = &arm.suspends;
+                collect_code(arm.body, std::move(unit));
             } else {
                 collect_turn(arm.body, arm.suspends);
             }
@@ -476,6 +502,9 @@ private:
             add_site(call.span, "this closure", as<Closure>(callee).function);
         } else if (callee.type && callee.type->flag) {
             add_site(call.span, fmt::format("calling an `{}`", to_string(callee.type)));
+            if (current_.unit) {
+                current_.unit->sites.back().only_reads = is_reading_parameter(callee);
+            }
         }
     }
 
@@ -590,17 +619,25 @@ private:
 // where suspending is impossible. The pass sets `may_yield` of their loops, and
 // `Function::counts_calls`.
 //
+// Reading a table suspends too, but lets no other code run. The pass therefore decides all of the
+// above as if it did not, and only then marks the code that reads as suspending.
+//
 // Afterwards the type of a `FunctionRef`, of a closure and of a nested function's local is marked
 // as suspending exactly if a call of that value may suspend.
 
 bool is_waiting(Function const& function)
 {
-    return function.suspends && !function.only_yields;
+    return function.suspends && !function.only_yields && !function.only_reads;
 }
 
 bool waits(WaitSite const& site)
 {
-    return !site.may_yield && (!site.callee || is_waiting(*site.callee));
+    return !site.may_yield && !site.only_reads && (!site.callee || is_waiting(*site.callee));
+}
+
+bool reads(WaitSite const& site)
+{
+    return site.only_reads || (site.callee && site.callee->reads_tables);
 }
 
 /// Returns the cause that leads to a waiting operation most directly, or null. `chain` lists the
@@ -641,17 +678,22 @@ bool is_used_as_plain(FunctionValue const& value)
     return !value.owner && !value.called && !value.conversion && !(type && type->flag);
 }
 
-/// Returns whether the argument suspends although its parameter has a plain function type.
-bool waits_unexpectedly(Call const& call, std::size_t at)
+/// Returns why the argument suspends, if its parameter does not allow that.
+Waiting unexpected_wait(Call const& call, std::size_t at)
 {
-    TypeRef const wanted = call.function->parameters[at]->type;
+    Local const* const wanted = call.function->parameters[at];
     Expr const& given = *call.arguments[at];
-    if (!wanted || wanted->kind != TypeKind::function || wanted->flag) {
-        return false;
+    if (!takes_plain_function(wanted)) {
+        return Waiting::never;
     }
     Function const* function = named_function(given);
-    return function ? is_waiting(*function)
-                    : given.type && given.type->kind == TypeKind::function && given.type->flag;
+    if (function ? is_waiting(*function)
+                 : given.type && given.type->kind == TypeKind::function && given.type->flag &&
+                       !is_reading_parameter(given)) {
+        return Waiting::for_anything;
+    }
+    bool const is_reading = function ? function->reads_tables : is_reading_parameter(given);
+    return is_reading && !wanted->only_reads ? Waiting::for_tables : Waiting::never;
 }
 
 /// Computes the fixed point: which units suspend, and which loops yield.
@@ -677,6 +719,7 @@ public:
             }
         }
         propagate_to_callers();
+        find_readers();
     }
 
     /// Redirects the calls that pass suspending functions to variants of their callees. Returns
@@ -697,6 +740,7 @@ public:
         mark_yielding_functions();
         mark_plain_functions();
         let_loops_yield();
+        suspend_readers();
         for (WaitUnit const& unit : sites_.units) {
             if (unit.cause && !unit.suspends) {
                 report(unit);
@@ -738,6 +782,56 @@ private:
             auto [begin, end] = callers_.equal_range(function);
             for (auto caller = begin; caller != end; ++caller) {
                 suspend(*caller->second.first, *caller->second.second);
+            }
+        }
+    }
+
+    /// Sets `Function::reads_tables`.
+    void find_readers()
+    {
+        auto const mark = [this](WaitUnit const& unit) {
+            if (unit.function && unit.suspends &&
+                !std::exchange(unit.function->reads_tables, true)) {
+                worklist_.push_back(unit.function);
+            }
+        };
+        for (WaitUnit const& unit : sites_.units) {
+            if (std::ranges::any_of(unit.sites, reads)) {
+                mark(unit);
+            }
+        }
+        while (!worklist_.empty()) {
+            auto const [begin, end] = callers_.equal_range(worklist_.back());
+            worklist_.pop_back();
+            std::for_each(begin, end, [&](auto const& caller) { mark(*caller.second.first); });
+        }
+    }
+
+    /// Marks the code that reads tables as suspending, and reports the code that cannot suspend.
+    void suspend_readers()
+    {
+        for (Function& function : program_.functions) {
+            function.only_reads = function.reads_tables && !std::exchange(function.suspends, true);
+        }
+        for (WaitUnit const& unit : sites_.units) {
+            auto const site = std::ranges::find_if(unit.sites, reads);
+            if (site == unit.sites.end()) {
+                continue;
+            }
+            if (bool* const suspends = unit.suspends ? unit.suspends : unit.suspends_to_read) {
+                *suspends = true;
+            } else if (!waits(*site)) {
+                diagnostics_.add(
+                    diagnostic(Code::S3031, site->span, "{} cannot read a table", unit.place)
+                        .suggest(unit.help));
+            }
+        }
+        for (HigherOrderCall const& site : sites_.higher_order_calls) {
+            for (auto const [parameter, argument] :
+                 std::views::zip(site.call->function->parameters, site.call->arguments)) {
+                if (parameter->only_reads) {
+                    argument->type = with_suspension(argument->type, /*suspends=*/true);
+                }
             }
         }
     }
@@ -918,7 +1012,9 @@ private:
                                 ? fmt::format("{} passed to `{}`", subject, value.passed_to->name)
                                 : fmt::format("{} used as a `{}`", subject, to_string(node.type));
         WaitCause const* const cause = main_cause(*value.function, {});
-        auto problem = diagnostic(Code::S0012, node.span, "{} cannot wait", place);
+        auto problem = value.function->only_reads
+                           ? diagnostic(Code::S3031, node.span, "{} cannot read a table", place)
+                           : diagnostic(Code::S0012, node.span, "{} cannot wait", place);
         if (closure && cause) {
             problem = diagnostic(Code::S0012, cause->span, "{} cannot wait, but {} does", place,
                                  cause->what);
@@ -929,7 +1025,9 @@ private:
         }
         bool const kept = value.passed_to && (value.passed_to->name == "on_cancel" ||
                                               value.passed_to->name == "monitor");
-        if (kept) {
+        if (value.function->only_reads) {
+            problem.suggest("read the entries first, or write a `for` loop or a named function");
+        } else if (kept) {
             problem.suggest(
                 "use an operation that does not wait: `try_send`, or a message to an actor");
         } else if (value.passed_to && value.passed_to->role == LibraryRole::installs_stand_in) {
@@ -952,7 +1050,7 @@ private:
         for (std::size_t at = 0;
              at < call.arguments.size() && at < call.function->parameters.size(); ++at) {
             Expr const& given = *call.arguments[at];
-            if (named_function(given) || !waits_unexpectedly(call, at) ||
+            if (named_function(given) || unexpected_wait(call, at) == Waiting::never ||
                 call.function->is_broken) {
                 continue;
             }
@@ -965,11 +1063,11 @@ private:
     bool redirect(HigherOrderCall const& site, WaitingVariants& variants)
     {
         Call& call = *site.call;
-        WaitingParameters waiting(call.function->parameters.size(), false);
+        WaitingParameters waiting(call.function->parameters.size(), Waiting::never);
         bool any = false;
         for (std::size_t at = 0; at < call.arguments.size() && at < waiting.size(); ++at) {
-            waiting[at] = waits_unexpectedly(call, at);
-            any = any || waiting[at];
+            waiting[at] = unexpected_wait(call, at);
+            any = any || waiting[at] != Waiting::never;
         }
         Function* version = any ? variants.find(*call.function, waiting, site.user) : nullptr;
         if (!version) {
@@ -977,7 +1075,7 @@ private:
         }
         call.function = version;
         for (std::size_t at = 0; at < waiting.size(); ++at) {
-            if (waiting[at]) {
+            if (waiting[at] == Waiting::for_anything) {
                 call.arguments[at]->type =
                     with_suspension(call.arguments[at]->type, /*suspends=*/true);
             }

@@ -304,7 +304,7 @@ private:
     {
         Field const* const field =
             node.kind == ExprKind::local ? grain_.field_of(as<LocalRef>(node).local) : nullptr;
-        if (!field) {
+        if (!field || is_table(field->type)) { // `check_tables` keeps tables from all tasks.
             return nullptr;
         }
         bool const is_stored =

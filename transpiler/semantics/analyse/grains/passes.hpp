@@ -71,6 +71,9 @@ void check_tasks_of_workflows(Program& program, diagnostics::Diagnostics& diagno
 /// at which such code waits.
 void check_read_only_code(Program& program, diagnostics::Diagnostics& diagnostics);
 
+/// Sets `ExposedCase::only_reads`. The program must have no errors.
+void find_reading_calls(Program& program);
+
 // -- replied_secrets.cpp
 
 /// Reports S8002 wherever the reply to an exposed case, or an error that is sent in its place, may
@@ -108,6 +111,12 @@ void find_unchanged_state(Program& program);
 
 /// Sets `Actor::in_place` and `Actor::edited`. Call it after a check of the whole program.
 void find_replaced_state(Program& program);
+
+// -- table_uses.cpp
+
+/// Reports S3030 for a table that is declared or used as if it were a value, and S3031 for one in
+/// code that is not a turn of its grain. Captures must be known.
+void check_tables(Program& program, Owner owner, diagnostics::Diagnostics& diagnostics);
 
 // -- transactions.cpp
 

@@ -490,7 +490,7 @@ private:
 
     std::optional<Violation> find_change(ReachedNode reached) const
     {
-        if (waits(*reached.node)) {
+        if (lets_others_run(*reached.node)) {
             return std::nullopt; // S0012 reports a wait.
         }
         auto found = find_effect(reached);
@@ -608,7 +608,7 @@ private:
         bool has_outcome = false; // the arm may reply, panic or wait
         auto found = search({arm.guard, arm.body}, [&](ReachedNode reached) {
             Expr const& node = *reached.node;
-            has_outcome = has_outcome || is_send_through(node, reply) || waits(node) ||
+            has_outcome = has_outcome || is_send_through(node, reply) || lets_others_run(node) ||
                           reached.effects.has({EffectKind::panics});
             if (is_send_through(node, reply)) {
                 return std::optional<Violation>();
@@ -635,7 +635,59 @@ private:
     std::set<Arm const*> checked_;
 };
 
+// -- Calls that only read
+
+bool is_query(Expr const& node)
+{
+    return as_intrinsic(node, Intrinsic::query) || as_intrinsic(node, Intrinsic::count) ||
+           (node.kind == ExprKind::call && !as<Call>(node).function->module &&
+            as<Call>(node).function->cpp_name.starts_with("janus::grain_key"));
+}
+
+/// Returns whether the arm can do nothing but reply, so that running it twice does no harm.
+bool only_replies(Program const& program, Actor const& grain, Arm const& arm)
+{
+    using enum EffectKind;
+    std::vector<Expr*> code{arm.guard, arm.body, grain.after_timeout};
+    std::erase(code, nullptr);
+    Accesses all;
+    for (Expr* const part : code) {
+        all.add(accesses_of(*part));
+    }
+    auto const outlasts_arm = [](Access const& access) {
+        Local const* const local = access.path.local;
+        return access.kind == Access::Kind::write &&
+               (!local || local->kind == LocalKind::state || local->self || local->reference);
+    };
+    auto const has_effect = [&](ReachedNode reached) {
+        Expr const& node = *reached.node;
+        bool const is_harmless = reached.effects.is_within({clock, panics, names_grain, reads_table,
+                                                            dispatches, runs_defaults}) ||
+                                 is_send_through(node, reply_of(arm)) || is_query(node) ||
+                                 reads_settings(node) || reads_viewers(node);
+        return !is_harmless || find_stored_code(grain, node);
+    };
+    return !arm.atomic &&
+           std::ranges::none_of(with_indirect_calls(program, all).places, outlasts_arm) &&
+           !find_reached({program, Reach::possible_calls, &grain}, code, has_effect);
+}
+
 } // namespace
+
+void find_reading_calls(Program& program)
+{
+    for (Actor& grain : program.actors) {
+        for (ExposedCase& one : grain.exposed) {
+            std::vector<Arm const*> const arms = arms_reached_by(grain, *one.message);
+            // The runtime handles the messages of a workflow's own protocol.
+            one.only_reads = !one.is_view && !one.is_input && !arms.empty() &&
+                             !(grain.workflow && one.protocol == grain.workflow->protocol) &&
+                             std::ranges::all_of(arms, [&](Arm const* arm) {
+                                 return only_replies(program, grain, *arm);
+                             });
+        }
+    }
+}
 
 void check_read_only_code(Program& program, Diagnostics& diagnostics)
 {

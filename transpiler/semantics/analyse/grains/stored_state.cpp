@@ -352,7 +352,7 @@ void find_unchanged_state(Program& program)
         // A task or a callback may run such a function before or during the turn of any arm.
         bool const has_changing_value =
             writes_state(program.of_function_values, actor, Sessions::counted);
-        bool const may_repeat = has_repeatable_activation(program, actor);
+        bool const may_repeat = !actor.has_tables() && has_repeatable_activation(program, actor);
         for (Arm& arm : actor.arms) {
             Accesses const turn = summary_of_turn(program, actor, arm);
             bool const writes_borrowed = writes_borrowed_value(turn);

@@ -122,7 +122,8 @@ TypeFacts::Facts const& TypeFacts::of(TypeRef type)
         }
         TypeKind const kind = part.type->kind;
         facts.has_result |= kind == TypeKind::result || is_library_type(part.type, {"Task"});
-        facts.has_map_or_message |= is_map(part.type) || is_message(part.type);
+        facts.has_map_or_message |=
+            is_map(part.type) || is_table(part.type) || is_message(part.type);
         facts.hides_parts |= kind == TypeKind::parameter || kind == TypeKind::dyn ||
                              kind == TypeKind::open_error || kind == TypeKind::function;
         if (is_library_type(part.type, {"ActorRef", "GrainRef", "Reply"})) {
@@ -370,7 +371,7 @@ bool may_show(Function const& function, std::size_t parameter)
 /// Returns whether the function may hand out the keys of a map in this argument.
 bool may_list_keys(Function const& function, TypeRef argument)
 {
-    if (!argument || !is_map(argument)) {
+    if (!argument || !(is_map(argument) || is_table(argument))) {
         return is_iterable(argument);
     }
     TypeRef const key = argument->arguments[0];
@@ -387,7 +388,8 @@ Value as_read_by(Function const& function, std::size_t parameter, Value value)
         value.add(value.marked ? Value::of(*value.marked) : Value());
         return value.opened();
     }
-    if (is_key(function, parameter) && is_map(function.parameters[0]->type)) {
+    if (is_key(function, parameter) &&
+        (is_map(function.parameters[0]->type) || is_table(function.owner))) {
         return value.as_part();
     }
     return may_list_keys(function, declared_type(function, parameter)) ? value.opened() : value;

@@ -8,6 +8,7 @@
 #include "semantics/check/expressions/expressions.hpp"
 #include "semantics/check/messages/messages.hpp"
 #include "semantics/check/names/names.hpp"
+#include "semantics/check/names/stored_tables.hpp"
 #include "semantics/check/patterns/patterns.hpp"
 #include "semantics/check/tasks/tasks.hpp"
 
@@ -34,6 +35,7 @@ struct Parts {
     Members members{body, *this};
     Places places{body, *this};
     Narrowing narrowing{body, *this};
+    StoredTables stored_tables{body, *this};
 
     Calls calls{body, *this};
     FunctionCalls function_calls{body, *this};

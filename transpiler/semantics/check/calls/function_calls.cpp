@@ -49,7 +49,7 @@ TypeRef FunctionCalls::result_of(Function& function, Span span)
 Expr* FunctionCalls::argument(Function const& function, Local const& parameter,
                               ast::Expr const* written, TypeRef type)
 {
-    if (parameter.reference) {
+    if (parameter.reference && parameter.mutable_) {
         return parts_.places.reference_argument(written, type, parameter.name);
     }
     if (function.role == LibraryRole::installs_stand_in && &parameter == function.parameters[0]) {
@@ -159,7 +159,7 @@ Expr* FunctionCalls::call_function(Function& function, CallArguments const& argu
         if (of_type || !function.owner) {
             values[0] = as_argument(coerce(values[0], actual(function.parameters[0]->type)));
         }
-        if (function.parameters[0]->reference && !is_error(values[0])) {
+        if (borrows(function, 0) && function.parameters[0]->mutable_ && !is_error(values[0])) {
             parts_.places.check_assignable(values[0], values[0]->span);
         }
     }

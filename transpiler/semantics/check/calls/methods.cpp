@@ -211,7 +211,7 @@ Expr* Methods::call_one_of(std::vector<Function*> const& methods, Expr* receiver
 {
     TypeRef const type = resolve(receiver->type);
     Function* chosen = parts_.overloads.choose(methods, arguments, name.text);
-    if (!chosen) {
+    if (!chosen || parts_.stored_tables.lacks_limit(*chosen, arguments)) {
         return error_node(arguments.span);
     }
     if (type->kind == TypeKind::dyn && !is_dynamic(*chosen)) {

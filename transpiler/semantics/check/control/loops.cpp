@@ -248,8 +248,8 @@ Stmt* Statements::for_(ast::For const& syntax)
 {
     std::vector<Stmt*> statements;
     ast::Expr const* const borrowed = borrowed_operand(syntax.iterable);
-    Expr* const iterable =
-        borrowed ? borrowed_collection(borrowed, statements) : check(syntax.iterable);
+    Expr* const iterable = parts_.stored_tables.loop_source(
+        borrowed ? borrowed_collection(borrowed, statements) : check(syntax.iterable), syntax);
     bool const has_next = has_own_next(resolve(iterable->type));
     body_.scopes.push();
     Stmt* const loop = has_next ? static_cast<Stmt*>(next_loop(syntax, iterable, statements))

@@ -317,7 +317,8 @@ Expr* Statements::assignment_target(ast::Expr const* syntax, Role role)
 /// Reports a target that cannot be assigned to.
 bool Statements::is_writable(Expr* target)
 {
-    if (!parts_.places.check_assignable(target, target->span)) {
+    if (parts_.stored_tables.refuse_change(*target) ||
+        !parts_.places.check_assignable(target, target->span)) {
         return false;
     }
     if (target->kind == ExprKind::index) {
@@ -334,12 +335,17 @@ bool Statements::is_writable(Expr* target)
 Stmt* Statements::assign(ast::Assign const& syntax)
 {
     if (is_discard(syntax.target)) {
-        return wrap(guarded(check(syntax.value), syntax.guard, syntax.span));
+        Expr* const value = check(syntax.value);
+        parts_.stored_tables.drop_result(*value);
+        return wrap(guarded(value, syntax.guard, syntax.span));
     }
     if (syntax.target->kind == ast::ExprKind::tuple && !syntax.compound) {
         return assign_tuple(syntax);
     }
     Expr* target = assignment_target(syntax.target, syntax.compound ? Role::value : Role::target);
+    if (Expr* const call = parts_.stored_tables.assignment(*target, syntax)) {
+        return wrap(guarded(call, syntax.guard, syntax.span));
+    }
     auto* made = statement_node<Assign>(StmtKind::assign, syntax.span);
     made->target = target;
     if (!is_writable(target)) {

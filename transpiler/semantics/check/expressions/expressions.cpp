@@ -11,6 +11,9 @@ namespace janus::semantics {
 Expr* Expressions::value_or_effect(ast::Expr const* expression, Want want, TypeRef expected)
 {
     Expr* const made = by_kind(expression, want, expected);
+    if (want != Want::value) {
+        parts_.stored_tables.drop_result(*made);
+    }
     if (FileIndex* const index = recording(environment_)) {
         index->expressions.push_back({expression->span, made->type});
     }

@@ -229,6 +229,11 @@ Expr* Members::no_member(Expr* base, ast::Name name, Span call)
         return fail(std::move(*untyped));
     }
     std::vector<Function*> const methods = methods_of(environment_, type, name.text);
+    if (is_table(type) && methods.empty() &&
+        std::ranges::contains(environment_.builtins.sorted_map->methods, name.text,
+                              &Function::name)) {
+        return parts_.stored_tables.no_member(*base, name);
+    }
     bool const without_self =
         !methods.empty() &&
         std::ranges::all_of(methods, [](Function const* method) { return method->is_static; });
@@ -377,6 +382,9 @@ Expr* Members::index_of(Expr* base, ast::Index const& expression, TypeRef expect
         parts.exclusive = bounds->exclusive;
         return argument.slice_step ? slice_with_step(slice(parts, nullptr), argument.slice_step)
                                    : slice(parts, expected);
+    }
+    if (is_table(type)) {
+        return parts_.stored_tables.entry(base, argument.value, expression.span);
     }
     bool const map = is_map(type);
     TypeRef found = nullptr;

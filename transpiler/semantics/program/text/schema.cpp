@@ -447,8 +447,8 @@ private:
 
     static std::string of_library(std::string_view name, Texts const& parts)
     {
-        if (name == "HashMap" || name == "SortedMap") {
-            return tagged_array("map", {tagged_array("tuple", parts)});
+        if (name == "HashMap" || name == "SortedMap" || name == "Table") {
+            return tagged_array(name == "Table" ? "table" : "map", {tagged_array("tuple", parts)});
         }
         if (name == "List" || name == "Deque" || name == "PriorityQueue" || name == "Set") {
             return tagged_array(name == "Set" ? "set" : "list", parts);

@@ -18,7 +18,8 @@
 //!   step     = {from, to, reads: ["struct", member…], tests: [stored name…],
 //!               writes: [stored name…]}
 //!   type     = "i64" | "String" | … | a key of `types`
-//!            | ["option" | "list" | "set" | "map" | "reply", element] | ["array", element, length]
+//!            | ["option" | "list" | "set" | "map" | "table" | "reply", element]
+//!            | ["array", element, length]
 //!            | ["tuple", type…] | ["struct" | "union", member…] | ["actor", protocol…]
 //!            | ["enum" | "flags", [name, number, stored name]…]
 //!   member   = [name, type] | [name, type, stored name, flag…]

@@ -266,7 +266,8 @@ bool Candidate::waits() const
         return (*builtin)->waits;
     }
     Function const* const function = as<Local>() ? as<Local>()->function : as<Function>();
-    return function && ((function->suspends && !function->only_yields) || function->blocking);
+    return function && ((function->suspends && !function->only_yields && !function->only_reads) ||
+                        function->blocking);
 }
 
 Candidate candidate_for(Target const& target, TypeRef owner)

@@ -184,4 +184,7 @@ private:
     }
 };
 
+/// Names the cursor of a table without `typename`.
+template <class K, class V> using TableCursor = typename Table<K, V>::Cursor;
+
 } // namespace janus
