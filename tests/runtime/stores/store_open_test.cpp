@@ -89,7 +89,7 @@ TEST_CASE("a store of a newer version is refused and stays as it is", "[store][s
     TemporaryFolder const folder;
     std::string const path = folder.file("store.db");
     janus::open_sqlite_store(path);
-    std::string const next_format = std::to_string(janus::detail::store_format + 1);
+    std::string const next_format = std::to_string(janus::detail::store_format_with_entries + 1);
     run_sql(path, ("PRAGMA user_version=" + next_format).c_str());
     run_sql(path, "PRAGMA wal_checkpoint(TRUNCATE)");
     std::string const content = read_file(path);

@@ -4,10 +4,12 @@
 #include "store/batching_store.hpp"
 
 #include <algorithm>
+#include <future>
 
 #include <fmt/format.h>
 
 #include "seams/threads.hpp"
+#include "store/hashes.hpp"
 #include "store/runtime_rows.hpp"
 #include "store/store_engine.hpp"
 
@@ -87,7 +89,8 @@ void BatchingStore::list_candidates(CandidateQuery query, CandidatesListed done)
     auto const call = std::make_shared<PurgeCall>();
     call->query = std::move(query);
     auto listed = [call, done = std::move(done)](ListResult result) {
-        done({result.status, std::move(call->found), std::move(result.failure)});
+        done({result.status, std::move(call->found), std::move(result.failure),
+              call->has_retired_tables});
     };
     enqueue({.call = Call::candidates, .write = {}, .listed = std::move(listed), .purge = call});
 }
@@ -100,6 +103,86 @@ void BatchingStore::edit(RowEdit change, Committed done)
              .write = {call->edit.key},
              .committed = std::move(done),
              .purge = call});
+}
+
+void BatchingStore::read_entries(EntryQuery query, EntriesRead done)
+{
+    auto const call = std::make_shared<TableCall>();
+    call->table_checksum = checksum_of_table(query.grain, query.table);
+    call->query = std::move(query);
+    auto loaded = [call, done = std::move(done)](LoadResult result) {
+        call->page.status = StoreStatus::done;
+        done(result.status == StoreStatus::done ? std::move(call->page)
+                                                : EntryPage{.failure = std::move(result.failure)});
+    };
+    enqueue({.call = Call::read_entries,
+             .write = {call->query.grain},
+             .loaded = std::move(loaded),
+             .table = call});
+}
+
+bool BatchingStore::TableCall::try_add(StoredEntry entry, std::uint64_t checksum)
+{
+    if (checksum_of_entry(table_checksum, entry.key, entry.value) !=
+        static_cast<std::int32_t>(checksum)) {
+        return false;
+    }
+    page_bytes = (page.entries.empty() ? 0 : page_bytes) + entry.key.size() + entry.value.size();
+    page.entries.push_back(std::move(entry));
+    page.is_full = page.entries.size() >= query.limit || page_bytes >= query.max_bytes;
+    return true;
+}
+
+LoadResult BatchingStore::damaged_entry()
+{
+    return {.row = {},
+            .failure = {"an entry of its table is damaged, because its checksum is wrong. Restore "
+                        "the store from a backup, or set or remove that entry.",
+                        /*is_row_specific=*/true}};
+}
+
+void BatchingStore::list_tables(StoreKey grain, TablesListed done)
+{
+    auto const call = std::make_shared<TableCall>();
+    auto loaded = [call, done = std::move(done)](LoadResult result) {
+        done({result.status, std::move(call->tags), std::move(result.failure)});
+    };
+    enqueue({.call = Call::list_tables,
+             .write = {std::move(grain)},
+             .loaded = std::move(loaded),
+             .table = call});
+}
+
+void BatchingStore::purge_entries(std::size_t limit, EntriesPurged done)
+{
+    purge_entries_at(no_route, limit, std::move(done));
+}
+
+void BatchingStore::purge_entries_at(std::uint32_t route, std::size_t limit, EntriesPurged done)
+{
+    auto const call = std::make_shared<TableCall>();
+    auto listed = [call, done = std::move(done)](ListResult result) {
+        done(result.status == StoreStatus::done ? std::move(call->purged)
+                                                : EntryPurge{.failure = std::move(result.failure)});
+    };
+    enqueue({.call = Call::purge_entries,
+             .write = {},
+             .limit = std::clamp<std::uint64_t>(limit, 1, INT32_MAX),
+             .listed = std::move(listed),
+             .table = call,
+             .route = route});
+}
+
+void BatchingStore::check_entries()
+{
+    auto const call = std::make_shared<TableCall>();
+    auto const found = std::make_shared<std::promise<bool>>();
+    std::future<bool> result = found->get_future();
+    auto listed = [call, found](ListResult const& outcome) {
+        found->set_value(outcome.status != StoreStatus::done || call->may_have_tables);
+    };
+    enqueue({.call = Call::check_entries, .write = {}, .listed = std::move(listed), .table = call});
+    may_have_tables_ = result.get();
 }
 
 void BatchingStore::enqueue_commit(StoreWrite&& write, Committed&& done)
@@ -178,13 +261,18 @@ void recycle_request(BatchingStore::Request& request)
     std::size_t const kept_bytes = write.key.key.capacity() + write.bytes.str().capacity() +
                                    write.columns.indexed.capacity() +
                                    write.columns.plain.capacity();
-    if (request.call == BatchingStore::Call::commit && !write.guests &&
+    if (request.call == BatchingStore::Call::commit && !write.guests && !write.tables &&
         request.commit_result.status == StoreStatus::done && kept_bytes < large_value) {
         request.committed = nullptr;
         request.commit_result = {};
     } else {
         std::exchange(request, empty_commit_request()); // an assignment would keep the buffers
     }
+}
+
+std::size_t size_with_entries(StoreWrite const& write)
+{
+    return write.bytes.size() + (write.tables ? write.tables->bytes : 0);
 }
 
 } // namespace
@@ -197,9 +285,9 @@ BatchQueue::Requests BatchQueue::first_batch(Requests requests)
     std::size_t const max_count = std::min(requests.size(), BatchingStore::max_batch);
     std::size_t count = 0;
     for (std::size_t bytes = 0; count < max_count && bytes < max_bytes; ++count) {
-        bytes += requests[count].write.bytes.size();
+        bytes += size_with_entries(requests[count].write);
         for (GuestWrite const& guest : guests_of(requests[count].write)) {
-            bytes += guest.write.bytes.size();
+            bytes += size_with_entries(guest.write);
         }
     }
     return requests.first(count);

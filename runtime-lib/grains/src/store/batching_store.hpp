@@ -16,12 +16,13 @@
 #include "seams/threads.hpp"
 #include "store/member_table.hpp"
 #include "store/purging.hpp"
+#include "store/tables.hpp"
 
 namespace janus::detail {
 
 /// Turns each call into a Request, which the subclass passes to the BatchQueue of one of its
 /// connections.
-class BatchingStore : public Store, public StorePurging {
+class BatchingStore : public Store, public StorePurging, public StoreTables {
 public:
     void read(StoreRead request, Loaded done) final;
     void locate(StoreRead request, Loaded done) final;
@@ -33,8 +34,11 @@ public:
     void release(StoreKey key) final;
     void list_candidates(CandidateQuery query, CandidatesListed done) final;
     void edit(RowEdit change, Committed done) final;
+    void read_entries(EntryQuery query, EntriesRead done) final;
+    void list_tables(StoreKey grain, TablesListed done) final;
+    void purge_entries(std::size_t limit, EntriesPurged done) override;
+    bool may_have_tables() const final { return may_have_tables_; }
     bool is_shared() const final { return true; }
-    /// Returns the size limit of one write, in bytes.
 
     /// Names the method that a Request stands for.
     enum class Call : std::uint8_t {
@@ -49,7 +53,11 @@ public:
         candidates,
         edit,
         prove,
-        ping // asks for nothing, and calls `listed`
+        read_entries,  // calls `loaded`
+        list_tables,   // calls `loaded`
+        purge_entries, // calls `listed`
+        check_entries, // finds out `may_have_tables`, and calls `listed`
+        ping           // asks for nothing, and calls `listed`
     };
     /// Holds the large arguments and results of `candidates` and `edit`, so that requests stay
     /// small.
@@ -57,6 +65,21 @@ public:
         RowEdit edit = {};
         CandidateQuery query = {};
         std::vector<PurgeCandidate> found = {};
+        bool has_retired_tables = false;
+    };
+    /// Holds the arguments and results of the calls of StoreTables in the same way.
+    struct TableCall {
+        EntryQuery query = {};
+        EntryPage page = {};
+        std::vector<TableTag> tags = {};
+        EntryPurge purged = {};
+        bool may_have_tables = true;
+
+        /// Adds the next entry to `page`. Returns false instead if its checksum is wrong.
+        bool try_add(StoredEntry entry, std::uint64_t checksum);
+
+        std::uint64_t table_checksum = 0; ///< The `checksum_of_table` for `query`.
+        std::size_t page_bytes = 0;
     };
     static constexpr std::uint32_t no_route = UINT32_MAX;
     /// Holds the arguments of a call, and later its result.
@@ -81,6 +104,7 @@ public:
         CommitResult commit_result = {};
         ListResult list_result = {};
         std::shared_ptr<PurgeCall> purge = {};
+        std::shared_ptr<TableCall> table = {};
         /// The group of keys by which a store with several connections has chosen one.
         std::uint32_t route = no_route;
         bool has_been_refused = false; // An engine may try once more before it blames the row.
@@ -89,7 +113,8 @@ public:
 
         bool only_reads() const
         {
-            return call == Call::read || call == Call::locate || is_deferred || listed;
+            return call == Call::read || call == Call::locate || is_deferred ||
+                   ((listed || table) && call != Call::purge_entries);
         }
     };
     using Requests = std::span<Request>;
@@ -100,6 +125,8 @@ public:
     std::string const& name() const { return name_; }
     /// Fails all requests. With `is_outcome_unknown`, their writes may have happened anyway.
     static void fail(Requests requests, StoreFailure const& failure, bool is_outcome_unknown);
+    /// Returns the result of a read that has met an entry with a wrong checksum.
+    static LoadResult damaged_entry();
     /// Returns whether the request could activate a grain. Handing an own row over does not count.
     bool takes_grain(Request const& request) const;
     /// Fails a request for which `takes_grain` holds, because a restore is unfinished. Returns
@@ -117,6 +144,12 @@ protected:
     virtual void enqueue_commit(StoreWrite&& write, Committed&& done);
     /// Returns whether a write can claim this row; see `StoreClaim::is_deferred`.
     virtual bool can_defer_claim(StoreKey const&) const { return false; }
+    /// Works like `purge_entries` for the rows that have this `Request::route`.
+    void purge_entries_at(std::uint32_t route, std::size_t limit, EntriesPurged done);
+    /// Asks the database for `may_have_tables_`, and blocks. If that fails, it assumes true.
+    void check_entries();
+
+    std::atomic<bool> may_have_tables_{true};
 
 private:
     std::string const name_;

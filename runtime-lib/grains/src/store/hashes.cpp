@@ -36,6 +36,12 @@ std::uint64_t checksum_of_metadata(StoreKey const& key, Metadata const& row)
     return (checksum_of(bytes, checksum_of(key.key, checksum_of(key.type))) & 0xFFFF'FFFF) << 31;
 }
 
+std::uint64_t checksum_of_number(std::uint64_t number, std::uint64_t before)
+{
+    boost::endian::native_to_little_inplace(number);
+    return checksum_of({reinterpret_cast<char const*>(&number), sizeof number}, before);
+}
+
 } // namespace
 
 std::uint64_t checksum_of(std::string_view bytes, std::uint64_t before)
@@ -65,6 +71,17 @@ std::uint64_t written_checksum(StoreKey const& key, StoreRow const& row)
     }
     return row.checksum ^ checksum_of_metadata(key, {row.has_state, row.etag, row.revision,
                                                      row.stored_at, row.next_reminder});
+}
+
+std::uint64_t checksum_of_table(StoreKey const& grain, std::uint32_t tag)
+{
+    return checksum_of_number(tag, checksum_of(grain.key, checksum_of(grain.type)));
+}
+
+// The size of the key reveals a boundary between the key and the value that has moved.
+std::int32_t checksum_of_entry(std::uint64_t of_table, std::string_view key, std::string_view value)
+{
+    return static_cast<std::int32_t>(checksum_of(value, checksum_of(key, of_table ^ key.size())));
 }
 
 } // namespace janus::detail

@@ -26,6 +26,13 @@ std::uint64_t stored_checksum_of_rewrite(StoreKey const& key, StoreRow const& ro
 /// damaged, the result is neither 0 nor the checksum of the row's bytes.
 std::uint64_t written_checksum(StoreKey const& key, StoreRow const& row);
 
+/// Returns the part of an entry's checksum that covers the table's grain and tag. It reveals an
+/// entry that a damaged id or index has put into another table.
+std::uint64_t checksum_of_table(StoreKey const& grain, std::uint32_t tag);
+/// Returns what an engine keeps in an entry's column `checksum`, which takes four bytes.
+std::int32_t checksum_of_entry(std::uint64_t of_table, std::string_view key,
+                               std::string_view value);
+
 /// Returns the shard of the grains with this encoded key. Stores depend on the result, so the
 /// function must never change.
 inline std::size_t shard_of(std::string_view key, std::size_t shard_count)

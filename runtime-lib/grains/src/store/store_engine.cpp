@@ -238,12 +238,12 @@ std::error_code create_synced_folders(std::filesystem::path const& folder)
 
 void require_store_format(std::string_view name, std::int64_t found)
 {
-    if (found > store_format) {
+    if (found > store_format_with_entries) {
         throw StoreError(fmt::format(
             "cannot use store '{}': it was written by a newer Janus (store format {}, this program "
             "knows {})\nIt was not changed. Build the program with that Janus, or choose another "
             "store with --store.",
-            name, found, store_format));
+            name, found, store_format_with_entries));
     }
     if (found < oldest_store_format) {
         throw StoreError(fmt::format(

@@ -44,6 +44,10 @@ struct StoreDamage {
 /// The `StoreDamage::text` for a row that has lost its state without having been erased.
 inline constexpr char const* false_erasure_text = "its row looks erased, but is damaged";
 
+/// The `StoreDamage::text` for entries that neither a grain nor the purge can find.
+inline constexpr char const* lost_table_text =
+    "janus_entries has entries of a table that janus_tables has lost";
+
 /// Describes an engine. Its strings must be literals, and any thread may call its functions.
 struct StoreEngine {
     /// The name of its component, which is also the argument of `janusc schema sql`.
@@ -123,6 +127,9 @@ std::error_code create_synced_folders(std::filesystem::path const& folder);
 /// The number of the format in which all engines store their tables and rows. Raise it for a change
 /// that an older reader must not ignore; see docs/reference/compatibility.md.
 inline constexpr std::int64_t store_format = 8;
+/// The format of a store that may have entries of tables; see `StoreTables::allow_tables`. It
+/// differs only in its number.
+inline constexpr std::int64_t store_format_with_entries = 9;
 /// The earliest format that the engines can read. They migrate it before they write.
 inline constexpr std::int64_t oldest_store_format = 7;
 

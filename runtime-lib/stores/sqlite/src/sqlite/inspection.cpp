@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include "sqlite/entry_rows.hpp"
 #include "sqlite/grain_rows.hpp"
 #include "sqlite/sqlite_connection.hpp"
 #include "sqlite/store_file.hpp"
@@ -122,15 +123,16 @@ try {
 
 namespace {
 
-// Runs four independent checks. One that cannot finish is itself reported as damage.
+// Runs independent checks. One that cannot finish is itself reported as damage.
 class DamageSearch {
 public:
     explicit DamageSearch(SqliteConnection& connection) : connection_(connection) {}
 
     std::vector<StoreDamage> run()
     {
-        for (auto const check : {&DamageSearch::check_parts, &DamageSearch::check_pages,
-                                 &DamageSearch::check_keys, &DamageSearch::check_rows}) {
+        for (auto const check :
+             {&DamageSearch::check_parts, &DamageSearch::check_pages, &DamageSearch::check_keys,
+              &DamageSearch::check_rows, &DamageSearch::check_entries}) {
             try {
                 tables_.refresh();
                 (this->*check)();
@@ -208,6 +210,15 @@ private:
             }
         }
         rows.reset();
+    }
+
+    void check_entries()
+    {
+        if (has_entry_tables(connection_) &&
+            connection_.number("SELECT 1 FROM janus_entries"
+                               " WHERE id NOT IN (SELECT id FROM janus_tables) LIMIT 1") != 0) {
+            found_.push_back({lost_table_text});
+        }
     }
 
     SqliteConnection& connection_;

@@ -18,6 +18,7 @@
 #include "seams/lock.hpp"
 #include "seams/node_clock.hpp"
 #include "seams/threads.hpp"
+#include "sqlite/entry_rows.hpp"
 #include "sqlite/grain_rows.hpp"
 #include "sqlite/process_lock.hpp"
 #include "sqlite/sqlite_connection.hpp"
@@ -219,7 +220,9 @@ class SqliteStore final : public BatchingStore, public StoreViews, public StoreD
 public:
     SqliteStore(std::string const& path, StoreFile::Mode mode)
         : BatchingStore(path), file_(path, mode), rows_(file_, tables_)
-    {}
+    {
+        may_have_tables_ = file_.format() >= store_format_with_entries;
+    }
 
     ~SqliteStore() override { queue_.stop(); }
 
@@ -229,6 +232,7 @@ public:
                 .diagnosis = this,
                 .purging = this,
                 .marking = &marking_,
+                .tables = this,
                 .max_state_bytes = GrainRows::max_piece_bytes};
     }
     void use_view(ViewRequest const& request, ViewUsed done) override
@@ -246,7 +250,23 @@ public:
 
     std::uint64_t owner() const override { return static_cast<std::uint64_t>(file_.own_number()); }
     void renew_owner() override { file_.renew_number(); }
-    void read_from_snapshot() override { wants_snapshot_ = true; }
+    void read_from_snapshot() override
+    {
+        wants_snapshot_ = true;
+        check_entries();
+    }
+
+    // No other connection can reach a database that SQLite keeps in memory.
+    void allow_tables() override
+    try {
+        if (!may_have_tables_ && name() != ":memory:") {
+            before_connecting();
+            allow_sqlite_entries(name());
+        }
+        may_have_tables_ = true;
+    } catch (SqliteError const& error) {
+        throw StoreError(log_line_for(name(), error));
+    }
 
     // A database that SQLite keeps in memory has no file to watch.
     void exit_when_replaced(Log& log) override
@@ -461,10 +481,17 @@ private:
             break;
         case Call::candidates:
             request.purge->found = ensure_purging().list(request.purge->query);
+            request.purge->has_retired_tables = entries_.has_retired_tables();
             request.list_result = {StoreStatus::done};
             break;
         case Call::edit:
-            request.commit_result = ensure_purging().edit(request.purge->edit);
+            request.commit_result = edit_row(request.purge->edit);
+            break;
+        case Call::read_entries:
+        case Call::list_tables:
+        case Call::purge_entries:
+        case Call::check_entries:
+            run_for_tables(request, *request.table);
             break;
         case Call::prove: // is never sent, because a heartbeat proves the same
         case Call::ping:
@@ -483,11 +510,39 @@ private:
         }
     }
 
+    void run_for_tables(Request& request, TableCall& call)
+    {
+        request.load_result = {StoreStatus::done, {}};
+        request.list_result = {StoreStatus::done};
+        if (request.call == Call::list_tables) {
+            call.tags = entries_.list(request.write.key);
+        } else if (request.call == Call::purge_entries) {
+            call.purged = entries_.purge(request.limit);
+        } else if (request.call == Call::check_entries) {
+            call.may_have_tables =
+                sqlite_format_of(file_.connection()) >= store_format_with_entries;
+        } else if (!entries_.try_read(call)) {
+            request.load_result = damaged_entry();
+        }
+    }
+
+    CommitResult edit_row(RowEdit const& change)
+    {
+        CommitResult result = ensure_purging().edit(change);
+        if (change.kind == RowEdit::Kind::remove && result.status == StoreStatus::done) {
+            entries_.retire(change.key);
+        }
+        return result;
+    }
+
     CommitResult write_row(StoreWrite const& write, std::uint64_t row_owner)
     {
         CommitResult result = rows_.write(write, row_owner);
         if (write.purge_at.is_set() && result.status == StoreStatus::done) {
             ensure_purging().schedule(write);
+        }
+        if ((write.tables || retires_all_tables(write)) && result.status == StoreStatus::done) {
+            entries_.apply(write);
         }
         return result;
     }
@@ -538,6 +593,7 @@ private:
     std::optional<ClockRecord> clock_record_;
     RowTables tables_{file_.connection()};
     GrainRows rows_;
+    EntryRows entries_{file_, tables_};
     std::optional<RowPurging> purging_;
     SqliteStatement begin_reading_{file_.connection(), "BEGIN"};
     SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};

@@ -19,6 +19,7 @@
 #include <janus/store.hpp>
 
 #include "platform/platform.hpp"
+#include "sqlite/entry_rows.hpp"
 #include "sqlite/format_migration.hpp"
 #include "sqlite/grain_rows.hpp"
 
@@ -137,7 +138,16 @@ std::map<std::string, std::string> definitions_in(SqliteConnection& connection)
     return all;
 }
 
-std::int64_t format_of(SqliteConnection& connection)
+void require_fitting_parts(SqliteConnection& connection, std::string const& path)
+{
+    if (std::string const part = find_unfitting_part(connection); !part.empty()) {
+        refuse(path, part, fmt::format("It was not changed. {}", damage_hint));
+    }
+}
+
+} // namespace
+
+std::int64_t sqlite_format_of(SqliteConnection& connection)
 {
     std::int64_t format = connection.number("PRAGMA user_version");
     try {
@@ -152,22 +162,29 @@ std::int64_t format_of(SqliteConnection& connection)
     return format;
 }
 
-void require_fitting_parts(SqliteConnection& connection, std::string const& path)
+void allow_sqlite_entries(std::string const& path)
 {
-    if (std::string const part = find_unfitting_part(connection); !part.empty()) {
-        refuse(path, part, fmt::format("It was not changed. {}", damage_hint));
+    SqliteConnection connection(path);
+    connection.wait_when_busy();
+    connection.run("PRAGMA synchronous=FULL; PRAGMA fullfsync=ON; BEGIN IMMEDIATE");
+    if (sqlite_format_of(connection) < store_format_with_entries) {
+        constexpr char const* raise =
+            "UPDATE janus_format SET version = {0}; PRAGMA user_version={0}; COMMIT";
+        connection.run(fmt::format(raise, store_format_with_entries).c_str());
     }
 }
 
-} // namespace
-
 std::string find_unfitting_part(SqliteConnection& connection)
 {
-    if (format_of(connection) < store_format) {
+    std::int64_t const format = sqlite_format_of(connection);
+    if (format < store_format) {
         return {};
     }
     SqliteConnection model(":memory:");
     create_tables(model);
+    if (format > store_format || has_entry_tables(connection)) {
+        create_entry_tables(model);
+    }
     std::map<std::string, std::string> const present = definitions_in(connection);
     for (auto const& [name, sql] : definitions_in(model)) {
         if (auto const found = present.find(name); found == present.end() || found->second != sql) {
@@ -191,7 +208,7 @@ std::int64_t require_sqlite_store(SqliteConnection& connection, std::string cons
         refuse(path, "it is not a Janus store, but the database of another program",
                "It was not changed. Choose another file with --store PATH.");
     }
-    std::int64_t const format = format_of(connection);
+    std::int64_t const format = sqlite_format_of(connection);
     require_store_format(path, format);
     return format;
 }
@@ -232,7 +249,7 @@ try : connection_(with_private_file(checked_path(path))) {
 void StoreFile::require_whole(std::string const& path, Mode mode)
 {
     connection_.run("BEGIN");
-    require_sqlite_store(connection_, path);
+    format_ = require_sqlite_store(connection_, path);
     if (mode != Mode::read) {
         require_fitting_parts(connection_, path);
     }
@@ -263,9 +280,13 @@ void StoreFile::prepare(std::string const& path, Mode mode)
             require_fitting_parts(connection_, path);
             migrated_from_ = format;
         }
-        if (connection_.number("PRAGMA user_version") != store_format) {
+        format_ = std::max(format, store_format);
+        if (!has_entry_tables(connection_)) { // running processes of format 8 ignore them
+            create_entry_tables(connection_);
+        }
+        if (connection_.number("PRAGMA user_version") != format_) {
             connection_.run(fmt::format("PRAGMA application_id={}; PRAGMA user_version={}",
-                                        sqlite_application_id, store_format)
+                                        sqlite_application_id, format_)
                                 .c_str());
         }
         connection_.run("COMMIT");

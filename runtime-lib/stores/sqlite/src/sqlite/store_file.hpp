@@ -23,6 +23,11 @@ inline constexpr std::int64_t sqlite_application_id = 0x4A4E5553;
 /// this program can read. It only reads.
 std::int64_t require_sqlite_store(SqliteConnection& connection, std::string const& path);
 
+/// Returns the number of a store's format, without checking it. Throws SqliteError.
+std::int64_t sqlite_format_of(SqliteConnection& connection);
+/// Implements `StoreTables::allow_tables` on a connection of its own. Throws SqliteError.
+void allow_sqlite_entries(std::string const& path);
+
 /// Returns which table or index of a store is missing or changed, or an empty string. A store of an
 /// earlier format is not examined. Call it in a transaction. Throws SqliteError.
 std::string find_unfitting_part(SqliteConnection& connection);
@@ -41,6 +46,8 @@ public:
     bool is_read_only() const { return !lock_; }
     /// Returns the format from which this process has migrated the store, if it has.
     std::optional<std::int64_t> migrated_from() const { return migrated_from_; }
+    /// Returns the format that the store had once it was open.
+    std::int64_t format() const { return format_; }
     /// The file must not be read-only.
     ProcessLock& lock_file() { return lock_.value(); }
     SqliteConnection& connection() { return connection_; }
@@ -71,6 +78,7 @@ private:
     void protect_files();
 
     SqliteConnection connection_;
+    std::int64_t format_ = store_format;
     std::optional<std::int64_t> migrated_from_;
     std::optional<ProcessLock> lock_;
     std::list<ProtectedFile> protected_files_;
