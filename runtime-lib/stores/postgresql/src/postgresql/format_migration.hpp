@@ -14,4 +14,8 @@ namespace janus::detail {
 /// fails. After either error, close the session.
 std::int64_t migrate_postgresql_store(Pipeline& server, std::string_view name, bool has_buckets);
 
+/// Creates `janus_tables` and `janus_entries` in one transaction, unless another program has just
+/// done so. Running processes of format 8 neither notice that nor wait. Throws PostgresError.
+void add_entry_tables(Pipeline& server, bool has_buckets);
+
 } // namespace janus::detail

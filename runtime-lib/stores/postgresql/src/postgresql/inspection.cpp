@@ -205,11 +205,10 @@ void find_hidden_rows(Pipeline& server, Tables tables, std::vector<StoreDamage>&
                        whole_key_sql()));
 }
 
-// With buckets, the outer queries may read through the primary key, and would miss what it lacks.
-bool lacks_index_entries(Pipeline& server, Tables tables)
+// Runs a query that counts rows, once through the index that its condition uses and once without.
+bool lacks_index_entries(Pipeline& server, Tables tables, std::string const& counting)
 {
-    std::string const count =
-        tables.sql("SELECT count(etag) FROM janus_grains WHERE type >= '' /*+AND bucket = ?*/");
+    std::string const count = tables.sql(counting + " /*+AND bucket = ?*/");
     for (std::string_view const scans : {"on", "off"}) {
         server.queue("SELECT set_config('enable_seqscan', $1, true),"
                      " set_config('enable_indexscan', (NOT $1::bool)::text, true),"
@@ -219,6 +218,30 @@ bool lacks_index_entries(Pipeline& server, Tables tables)
     }
     std::vector<Pipeline::Rows> const results = server.run();
     return results[1].number(0) != results[3].number(0);
+}
+
+// With buckets, the outer queries may read through the primary key, and would miss what it lacks.
+void check_indexes(Pipeline& server, Tables tables, std::vector<StoreDamage>& found)
+{
+    if (lacks_index_entries(server, tables,
+                            "SELECT count(etag) FROM janus_grains WHERE type >= ''")) {
+        found.push_back({"the index of the rows does not match their table"});
+    }
+    if (tables == Tables::catalog() || !has_entry_tables(server)) {
+        return;
+    }
+    for (char const* const counting : {"SELECT count(id) FROM janus_tables WHERE type >= ''",
+                                       "SELECT count(checksum) FROM janus_entries WHERE id > 0"}) {
+        if (lacks_index_entries(server, tables, counting)) {
+            found.push_back({"an index of janus_tables or janus_entries does not match its table"});
+        }
+    }
+    std::string const lost = tables.sql(R"(
+        SELECT FROM (SELECT DISTINCT id FROM janus_entries /*+WHERE bucket = ?*/ OFFSET 0) e
+        WHERE (SELECT true FROM janus_tables t WHERE t.id = e.id /*+AND bucket = ?*/) IS NULL)");
+    if (server.query(lost.c_str()).count() != 0) {
+        found.push_back({lost_table_text});
+    }
 }
 
 void begin_snapshot(Pipeline& server)
@@ -310,9 +333,7 @@ std::vector<StoreDamage> find_postgresql_damage(std::string const& address)
                          visit_rows(server, tables, "bytes IS NULL", check_erased);
                          find_hidden_rows(server, tables, found);
                          read_large_values(server, tables);
-                         if (lacks_index_entries(server, tables)) {
-                             found.push_back({"the index of the rows does not match their table"});
-                         }
+                         check_indexes(server, tables, found);
                      } catch (PostgresError const& error) {
                          if (!error.is_damaged_page()) {
                              throw;

@@ -26,7 +26,7 @@ constexpr char const* holders_query = R"(
     holders AS (
         SELECT DISTINCT pid, virtualtransaction FROM locks
         WHERE relation::regclass::text ~ ('^janus_(members|heartbeats|format|types|catalog|'
-                || '(grains(_.*_[0-9a-f]{8})?|changes)(_[0-9]+)?)$')
+                || '(grains(_.*_[0-9a-f]{8})?|changes|tables|entries)(_[0-9]+)?)$')
             AND mode NOT IN ('AccessShareLock', 'ShareUpdateExclusiveLock', 'SIReadLock')
             AND pid IS DISTINCT FROM pg_backend_pid()),
     sessions AS (

@@ -58,6 +58,7 @@ public:
         : BatchingStore(url_without_passwords(url)), group_(std::move(group)),
           main_(MainLane::open(context_, group_)), warnings_(main_->warnings_at_start())
     {
+        may_have_tables_ = main_->format_at_start() >= store_format_with_entries;
         if (group_->has_buckets) {
             connect_to_workers();
         } else {
@@ -163,6 +164,7 @@ public:
                 .diagnosis = this,
                 .purging = this,
                 .marking = &marking_,
+                .tables = this,
                 .max_state_bytes = max_postgresql_value,
                 .lock_term = &main_->lock_term};
     }
@@ -183,6 +185,17 @@ public:
             return done({.refusal = ViewResult::Refusal::overloaded});
         }
         main_->add({.call = Call::list, .write = {}, .limit = 1, .listed = std::move(submit)});
+    }
+    void allow_tables() override
+    {
+        if (main_->format_at_start() < store_format_with_entries) {
+            marking_.allow_entries();
+        }
+        may_have_tables_ = true;
+    }
+    void purge_entries(std::size_t limit, EntriesPurged done) override
+    {
+        purge_shards(shard_count(), limit, std::move(done));
     }
     std::uint64_t owner() const override { return context_.owner; }
     Timestamp deleted_logical_time() const override { return context_.deleted_logical_time; }
@@ -210,6 +223,7 @@ public:
             shards_->begin_snapshot();
         }
         context_.wants_snapshot = true;
+        check_entries();
     } catch (PostgresError const& error) {
         throw StoreError(log_line_for(group_->finder.url(), error));
     }
@@ -225,6 +239,23 @@ private:
     std::uint32_t route_of(std::size_t shard) const
     {
         return shards_ != nullptr ? static_cast<std::uint32_t>(shard) : no_route;
+    }
+
+    // Purges one shard until it is done or fails, and tries `shards_left` shards to find work.
+    void purge_shards(std::size_t shards_left, std::size_t limit, EntriesPurged done)
+    {
+        std::size_t const shard = purged_shard_;
+        purge_entries_at(route_of(shard), limit, [=, this](EntryPurge result) {
+            if (result.has_more) {
+                return done(std::move(result));
+            }
+            purged_shard_ = (shard + 1) % shard_count();
+            if (shards_left > 1 && result.status == StoreStatus::done && result.deleted == 0) {
+                return purge_shards(shards_left - 1, limit, done);
+            }
+            result.has_more = shards_left > 1 && result.status == StoreStatus::done;
+            done(std::move(result));
+        });
     }
 
     void connect_to_workers()
@@ -261,6 +292,7 @@ private:
     std::unique_ptr<LaneRouter> router_;
     ShardRouter* shards_ = nullptr; // points to router_, if the store is on Citus
     PostgresqlMarking marking_{group_};
+    std::atomic<std::size_t> purged_shard_{0};
     RequestLimit proofs_; // the listings that precede queries
     std::shared_ptr<SharedSession> const view_session_ = std::make_shared<SharedSession>(group_);
     ViewThreads views_{

@@ -326,11 +326,20 @@ std::int64_t require_tables(Pipeline& server, std::string_view name)
     }
     auto const found = static_cast<std::int64_t>(format.number(0));
     require_store_format(name, found);
-    if (found == store_format) { // this fails if one of the tables was dropped
+    if (found >= store_format) { // this fails if one of the tables was dropped
         server.query("SELECT '{janus_changes, janus_processes}'::regclass[]");
+    }
+    if (found >= store_format_with_entries || has_entry_tables(server)) {
+        server.query("SELECT '{janus_tables, janus_entries}'::regclass[]");
     }
     require_type_tables(server);
     return found;
+}
+
+bool has_entry_tables(Pipeline& server)
+{
+    server.queue("SELECT coalesce(to_regclass('janus_tables'), to_regclass('janus_entries'))");
+    return !server.run().back().is_null(0);
 }
 
 bool has_bucket_column(Pipeline& server)
@@ -383,7 +392,7 @@ void require_whole_store(Pipeline& server, std::string_view name)
     server.queue(R"(
         SELECT id::text FROM (
             SELECT to_regclass(unnest('{janus_changes, janus_format, janus_processes,
-                                        janus_types}'::text[]))
+                                        janus_types, janus_tables, janus_entries}'::text[]))
             UNION SELECT inhrelid FROM pg_inherits WHERE inhparent = 'janus_grains'::regclass) t(id)
         WHERE id IS NOT NULL
             AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = id AND indisprimary))");
@@ -435,6 +444,21 @@ try {
     server.queue("SELECT max(restore) FROM janus_format");
     server.queue("COMMIT");
     return server.commit()[3].number(0);
+} catch (PostgresError const& error) {
+    throw StoreError(log_line_for(group_->finder.url(), error));
+}
+
+void PostgresqlMarking::allow_entries() const
+try {
+    Session session(group_, marking_timeout);
+    session.open();
+    Pipeline& server = session.server();
+    server.queue("BEGIN");
+    server.queue("SET LOCAL lock_timeout = '5s'");
+    server.queue("UPDATE janus_format SET version = $1 WHERE version < $1",
+                 {std::uint64_t{store_format_with_entries}});
+    server.queue("COMMIT");
+    server.commit();
 } catch (PostgresError const& error) {
     throw StoreError(log_line_for(group_->finder.url(), error));
 }

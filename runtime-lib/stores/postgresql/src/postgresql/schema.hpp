@@ -87,6 +87,8 @@ public:
     /// statement except an INSERT has the same effect.
     Tables narrow(Tables const& all, std::string_view type) const;
 
+    bool has_entry_tables = false; ///< The session knows that the function of this name holds.
+
 private:
     std::map<std::string, std::string, std::less<>> partitions_;
 };
@@ -112,6 +114,9 @@ void create_tables(Pipeline& server, RestoreMark mark = no_restore);
 /// Returns the format of the store. Throws PostgresError if there is no store or a type's table is
 /// missing, and StoreError if this program cannot read the format.
 std::int64_t require_tables(Pipeline& server, std::string_view name);
+/// Returns whether the store has `janus_tables` or `janus_entries`. It lacks both until a writer
+/// has opened it.
+bool has_entry_tables(Pipeline& server);
 /// Returns whether the store was created for Citus.
 bool has_bucket_column(Pipeline& server);
 
@@ -148,6 +153,8 @@ public:
     /// Also throws if the server has failed over since the first call, because the promoted standby
     /// may lack rows that the restore has written.
     RestoreMark replace_restore_mark(RestoreMark expected, RestoreMark wanted) override;
+    /// Implements `StoreTables::allow_tables`. Any thread may call it.
+    void allow_entries() const;
 
 private:
     void open(Session& session);

@@ -129,7 +129,7 @@ void refuse_distributed_tables(Pipeline& server)
     server.queue(R"(
         SELECT logicalrelid::text FROM pg_dist_partition
         WHERE logicalrelid::text
-            ~ '^janus_(grains.*|changes|processes|types|members|heartbeats|format)$'
+            ~ '^janus_(grains.*|changes|processes|tables|entries|types|members|heartbeats|format)$'
         ORDER BY logicalrelid::text <> 'janus_grains')");
     if (Pipeline::Rows const found = server.run().back(); found.count() != 0) {
         throw PostgresError(

@@ -21,15 +21,17 @@ constexpr char const* shard_map_query = R"(
     LEFT JOIN pg_dist_node n ON n.groupid = p.groupid AND n.noderole = 'primary'
     ORDER BY b.shard)";
 
-// Exactly three tables of the store must be distributed: by `bucket`, with their shards together.
-// The partitions of `janus_grains` always follow that table. A tool may read a store of format 7,
-// which has `janus_writes` in the place of `janus_processes`.
+// Exactly five tables of the store must be distributed: by `bucket`, with their shards together.
+// The partitions of `janus_grains` always follow that table. A tool may read a store that lacks the
+// two for entries, or one of format 7, which has `janus_writes` in the place of `janus_processes`.
 constexpr char const* layout_query = R"(
-    SELECT count(*) = 3 AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
-        logicalrelid::text IN ('janus_grains', 'janus_changes', 'janus_processes', 'janus_writes')
+    SELECT count(*) = CASE WHEN to_regclass('janus_entries') IS NULL THEN 3 ELSE 5 END
+        AND count(DISTINCT colocationid) = 1 AND bool_and(coalesce(
+        logicalrelid::text ~ '^janus_(grains|changes|processes|writes|tables|entries)$'
         AND column_to_column_name(logicalrelid, partkey) = 'bucket', false))
     FROM pg_dist_partition WHERE logicalrelid::text
-        ~ '^janus_(grains|changes|processes|writes|types|members|heartbeats|buckets|catalog.*)$')";
+        ~ ('^janus_(grains|changes|processes|writes|tables|entries|types|members|heartbeats|'
+           || 'buckets|catalog.*)$'))";
 
 // A missing row would change the shard of most keys, whose grains would then seem to be new. The
 // colocation group keeps the original number of shards when one of them is split.
@@ -47,7 +49,8 @@ ShardMap read_shard_map(Pipeline& server)
     if (server.run().back().number(0) == 0) {
         throw PostgresError(
             "the distribution of its tables was changed by hand", PostgresError::Kind::refused,
-            "Only janus_grains, janus_changes and janus_processes may be "
+            "Only janus_grains, janus_changes, janus_processes, janus_tables and janus_entries may "
+            "be "
             "distributed: all by the column bucket, and colocated with each other.");
     }
     server.queue(buckets_query);

@@ -57,6 +57,7 @@ public:
             return original_.listed(std::move(part));
         }
         if (purge != nullptr) {
+            original_.purge->has_retired_tables |= purge->has_retired_tables;
             add_candidates(std::move(purge->found));
         } else {
             add_keys(std::move(part));
@@ -357,11 +358,11 @@ private:
     // A commit whose wait for the standby was cut short is visible to all nodes. If a node took
     // over a grain because of it, nothing would tell that node when a failover undoes it. A batch
     // that reads rows therefore writes too, so that it ends only when the standby has all that it
-    // has seen.
+    // has seen. A read of entries needs no wait, because its grain knows its unconfirmed commits.
     void queue_wait_for_standby(Requests requests)
     {
         auto const read = std::ranges::find_if(
-            requests, [](Request const& one) { return one.loaded != nullptr; });
+            requests, [](Request const& one) { return one.loaded && !one.table; });
         if (has_standby_ && read != requests.end() &&
             sessions().schema_changes == SchemaChanges::allowed) {
             queue_empty_write(tables_of(*read));
@@ -486,6 +487,9 @@ void ShardRouter::begin_snapshot()
 
 void ShardRouter::submit(Request&& request)
 {
+    if (request.call == BatchingStore::Call::check_entries) {
+        return main_.add(std::move(request));
+    }
     if (request.listed && request.route == BatchingStore::no_route) {
         std::vector<Request> parts = split_listing(std::move(request), shards_.size() + 1);
         for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) {

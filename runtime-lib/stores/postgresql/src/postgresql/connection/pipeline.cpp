@@ -542,6 +542,16 @@ void Pipeline::queue_prepared_as_text(char const* name,
                                         texts.data(), nullptr, nullptr, 0));
 }
 
+void Pipeline::flush()
+{
+    awaited_ = POLLIN | POLLOUT;
+    while (int const unsent = pq().flush(connection_.get())) {
+        check(unsent > 0);
+        wait();
+        check(pq().consumeInput(connection_.get()) == 1);
+    }
+}
+
 void Pipeline::send()
 {
     check(pq().pipelineSync(connection_.get()) == 1);

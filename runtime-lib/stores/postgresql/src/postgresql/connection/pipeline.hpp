@@ -144,6 +144,9 @@ public:
     /// Works like `queue_prepared`, but the values and the results are text. Nothing means NULL.
     void queue_prepared_as_text(char const* name,
                                 std::vector<std::optional<std::string>> const& values);
+    /// Blocks until the queued statements are sent, and leaves their transaction open. libpq would
+    /// otherwise collect them in a buffer that never shrinks.
+    void flush();
     /// Sends the queued statements as one transaction, and does not wait for their results.
     void send();
     /// Sends the queued statements, and returns one result for each statement since the last run.

@@ -127,7 +127,12 @@ void Batch::add(Tables tables, BatchingStore::Requests requests)
 {
     all_types_ = tables_ = tables;
     added_.push_back(requests);
+    bool has_table_calls = false;
     for (Request& request : requests) {
+        if (request.table) {
+            has_table_calls = true;
+            continue;
+        }
         gather(request);
         for (GuestWrite const& guest : guests_of(request.write)) {
             guests_.push_back(
@@ -136,6 +141,27 @@ void Batch::add(Tables tables, BatchingStore::Requests requests)
         }
     }
     queue_each_type();
+    if (has_table_calls) {
+        queue_table_calls(requests);
+    }
+}
+
+EntryStatements Batch::entry_statements()
+{
+    return {server_, keys_, tables_, types_.has_entry_tables, result_handlers_};
+}
+
+// These come last, so that they do not divide the writes among several statements.
+void Batch::queue_table_calls(BatchingStore::Requests requests)
+{
+    entry_statements().queue_plan_settings();
+    for (Request& request : requests) {
+        if (request.table) {
+            tables_ = types_.narrow(all_types_, request.write.key.type);
+            entry_statements().queue_call(request);
+        }
+    }
+    tables_ = all_types_;
 }
 
 void Batch::gather(Request& request)
@@ -179,11 +205,18 @@ void Batch::queue_each_type()
 {
     for (auto rest = std::exchange(gathered_, {}); !rest.empty();) {
         std::string_view const type = rest.begin()->first.first;
+        Group with_tables;
         while (!rest.empty() && rest.begin()->first.first == type) {
+            if (EntryStatements::changes_tables(*rest.begin()->second)) {
+                with_tables.push_back(rest.begin()->second);
+            }
             gathered_.insert(gathered_.end(), rest.extract(rest.begin()));
         }
         tables_ = types_.narrow(all_types_, type);
         queue_gathered();
+        if (!with_tables.empty()) {
+            entry_statements().queue_changes(with_tables);
+        }
     }
     tables_ = all_types_;
 }
@@ -632,6 +665,7 @@ void Batch::queue_candidates(Request& request)
                 static_cast<std::uint64_t>(after.purge_at.millis()),
                 static_cast<std::uint64_t>(until.millis()), std::uint64_t{limit}},
                take);
+    entry_statements().queue_search_for_retired(*request.purge);
     queue_text(tables_, "SELECT set_config('enable_sort', 'on', true)", {});
 }
 

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "postgresql/connection/pipeline.hpp"
+#include "postgresql/lanes/entry_statements.hpp"
 #include "postgresql/schema.hpp"
 #include "postgresql/statements.hpp"
 #include "store/batching_store.hpp"
@@ -75,6 +76,9 @@ private:
                       std::function<void(Rows const&)> take);
     void queue_alone(Request& request);
     void queue_proof(Request& request);
+    EntryStatements entry_statements();
+    // Queues the requests of StoreTables that are among `requests`.
+    void queue_table_calls(BatchingStore::Requests requests);
     // Sets the status `elsewhere` if another living process has kept the row.
     void refuse_if_elsewhere(Request& request) const;
 

@@ -283,6 +283,7 @@ void Lane::read_snapshot(Requests requests)
                 types_.add(type);
             }
         }
+        find_entry_tables(requests);
         run_in_snapshot(requests, look_up_keys(session_.server(), requests));
     } catch (PostgresError const& error) {
         close_session(error);
@@ -364,6 +365,15 @@ bool Lane::provide_table(std::string const& type, bool is_needed)
         create_type_table(session_.server(), type);
     }
     return exists || is_needed;
+}
+
+// A writer has created them when it opened the store, which may happen while a reader has it open.
+void Lane::find_entry_tables(Requests requests)
+{
+    auto const needs_them = [](Request const& request) { return request.table || request.purge; };
+    types_.has_entry_tables =
+        types_.has_entry_tables || server_->group->schema_changes == SchemaChanges::allowed ||
+        (std::ranges::any_of(requests, needs_them) && has_entry_tables(session_.server()));
 }
 
 // Returns the requests that can run now. An error delays or fails only the requests of its type.
@@ -494,6 +504,7 @@ void Lane::execute(Requests requests, Locks locks)
     try {
         if (session_.is_open()) {
             settle_doubts();
+            find_entry_tables(requests);
             requests = provide_tables(requests);
         }
     } catch (PostgresError const& error) {

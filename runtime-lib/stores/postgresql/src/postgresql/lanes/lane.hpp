@@ -199,6 +199,7 @@ private:
     void maintain_session();
     void reopen_session();
     void settle_doubts();
+    void find_entry_tables(Requests requests);
     Requests provide_tables(Requests requests);
     void execute_halves(Requests requests, Locks locks);
     void retry_waiting();

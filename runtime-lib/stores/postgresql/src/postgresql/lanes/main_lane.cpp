@@ -12,7 +12,7 @@ namespace janus::detail {
 namespace {
 
 // Creates or migrates the tables if that is needed and allowed, and verifies them. Sets
-// `group.has_buckets`. Returns the format from which it has migrated the store, or the present one.
+// `group.has_buckets`. Returns the format that the store had.
 std::int64_t open_tables(Session& session, SessionGroup& group, std::string_view name)
 {
     SchemaChanges const changes = group.schema_changes;
@@ -50,8 +50,15 @@ std::int64_t open_tables(Session& session, SessionGroup& group, std::string_view
     if (has_buckets) {
         session.plan_for_buckets();
     }
-    bool const migrates = format < store_format && changes == SchemaChanges::allowed;
-    return migrates ? migrate_postgresql_store(server, name, has_buckets) : store_format;
+    if (changes == SchemaChanges::forbidden) {
+        return format;
+    }
+    std::int64_t const former =
+        format < store_format ? migrate_postgresql_store(server, name, has_buckets) : format;
+    if (!has_entry_tables(server)) {
+        add_entry_tables(server, has_buckets);
+    }
+    return former;
 }
 
 } // namespace
@@ -72,7 +79,8 @@ std::unique_ptr<MainLane> MainLane::open(LaneContext& context,
         lane->encoding_ = lane->session_.server().announced("server_encoding");
         lane->access_at_start_ = lane->session_.access();
         lane->warnings_at_start_ = lane->access_at_start_.warnings();
-        if (former_format != store_format) {
+        lane->format_at_start_ = former_format;
+        if (former_format < store_format && group->schema_changes == SchemaChanges::allowed) {
             lane->warnings_at_start_.push_back(migrated_store_text(former_format));
         }
         check_standbys(lane->session_, lane->warnings_at_start_);

@@ -27,6 +27,8 @@ public:
     /// These two return what the first session has found out about the server.
     ServerAccess const& access_at_start() const { return access_at_start_; }
     std::vector<std::string> const& warnings_at_start() const { return warnings_at_start_; }
+    /// Returns the format that the store had before it was opened.
+    std::int64_t format_at_start() const { return format_at_start_; }
     /// Implements `Store::watch_clock`.
     void watch_clock(NodeClock& clock);
     /// Returns whether the session passes through a pooler. Any thread may call this and
@@ -52,6 +54,7 @@ private:
 
     Tables const tables_;
     std::string encoding_;
+    std::int64_t format_at_start_ = 0;
     ServerAccess access_at_start_;
     std::vector<std::string> warnings_at_start_;
     ClockReading clock_at_start_;
