@@ -42,6 +42,7 @@ struct CommandLine {
     bool side_by_side = false;            // emit
     bool check_only = false;              // fmt: --check
     bool reveals = false;                 // state --reveal
+    std::vector<std::string> paging;      // state get: --table, --after and --limit, with values
     std::string project_kind = "service"; // new: a folder of templates/project
     std::string out_folder;               // compile --out-dir
     std::string executable;               // build -o, and verify

@@ -23,7 +23,7 @@ namespace fs = std::filesystem;
 
 int exec_tool(CommandLine const& line, Words const& operands)
 {
-    Words words = joined({line.json ? "json" : "text", line.action}, operands);
+    Words words = joined(joined(line.paging, {line.json ? "json" : "text", line.action}), operands);
     if (line.reveals) {
         words.insert(words.begin(), "--reveal");
     }
@@ -132,6 +132,9 @@ int state_command(CommandLine const& line)
     if (line.action == "call") {
         Words const options = joined({line.call_timeout}, line.call_options);
         return exec_tool(line, joined(joined(options, {"--"}), line.operands));
+    }
+    if (!line.paging.empty() && line.action != "get") {
+        return fail("only `janusc state get` takes --table, --after and --limit");
     }
     if (!line.store.empty()) {
         ::setenv("JANUS_STORE", line.store.c_str(), 1);

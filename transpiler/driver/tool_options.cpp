@@ -56,6 +56,16 @@ void add_state(CLI::App& app, CommandLine& line, std::string& format)
         line, format);
     add_store(command, line);
     command.add_flag("--reveal", line.reveals, "Show the values of @secret fields");
+    auto const add_paging = [&](std::string const& name, char const* type, char const* help) {
+        auto const pass_on = [&line, name](std::string const& value) {
+            line.paging.push_back(name + '=' + value);
+        };
+        return command.add_option_function<std::string>(name, pass_on, help)->type_name(type);
+    };
+    CLI::Option* const table = add_paging("--table", "NAME", "For get: show only this table");
+    add_paging("--after", "KEY", "Show its entries after this key, which is JSON")->needs(table);
+    add_paging("--limit", "N", "Show this many entries of a table (default: 20)")
+        ->check(CLI::Range(1, 10'000).description(""));
     command.footer(
         "  ls [TYPE]                   lists the grain types, or the keys of one type\n"
         "  get TYPE KEY...             prints the state of a grain\n"
@@ -68,7 +78,7 @@ void add_state(CLI::App& app, CommandLine& line, std::string& format)
         "  dead retry|drop TYPE KEY... NUMBER   posts such a dead letter again, or deletes it\n"
         "  quarantine ls               lists the work that has kept ending processes\n"
         "  quarantine release|drop ID  lets such work run again, or gives it up\n"
-        "  verify                      checks the checksums and columns of all states\n"
+        "  verify                      checks all states, columns and entries\n"
         "  dump > FILE                 writes a backup, even while programs run\n"
         "  restore FILE                writes the states that are missing or damaged\n"
         "  restore FILE TYPE KEY...    replaces the state of one grain\n\n"

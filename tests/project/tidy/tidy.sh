@@ -196,7 +196,7 @@ roles: values platform seams message actor wire supervision node grain transport
 roles: placement rebalancing session store
 admin: values platform codec seams observe message actor task encoding json store schema grain
 admin: supervision transport net http peer membership rebalancing group client node roles otlp
-admin: posts queries workflows
+admin: posts queries workflows tables
 remote: values message actor wire supervision peer node roles
 program: values seams observe scheduler message actor task wire node'
 

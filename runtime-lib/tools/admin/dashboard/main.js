@@ -6,6 +6,7 @@ import { Cluster } from "./cluster.js";
 import { askForToken, forgetToken } from "./dialogs.js";
 import { badge, empty, nodeColour } from "./parts.js";
 import { beginSearch, deadLetterAlerts, deadLetters } from "./pages/dead_letters.js";
+import { entries, entryList } from "./pages/entries.js";
 import { grain, loadGrain } from "./pages/grain.js";
 import { grains } from "./pages/grains.js";
 import { groups } from "./pages/groups.js";
@@ -23,6 +24,7 @@ const pages = {
   "": { title: "Overview", view: overview, isOpen: true },
   "grains": { title: "Grains", view: grains },
   "grain": { tab: "grains", view: grain, load: loadGrain },
+  "entries": { tab: "grains", view: entries, load: entryList.load },
   "stored": { tab: "grains", view: storedGrains, load: grainList.load },
   "supervision": { title: "Supervision", view: supervision, alerts: (cluster) =>
     cluster.all("crashes", "at_ms").filter((crash) => cluster.response.now_ms - crash.at_ms < recentCrashMs) },

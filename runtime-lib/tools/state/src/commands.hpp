@@ -11,11 +11,19 @@
 
 namespace janus::tool {
 
+/// Says which entries `get` shows.
+struct TablePaging {
+    std::string table = {}; // shows only this field, unless it is empty
+    std::string after = {}; // see `keys_after`
+    std::size_t limit = 20;
+};
+
 struct Command {
     OpenStore& store;
     std::span<std::string const> words; // the arguments; their number has been checked
     bool as_json;
     Secrets secrets;
+    TablePaging paging = {};
 };
 
 // -- `janusc state`

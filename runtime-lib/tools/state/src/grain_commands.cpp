@@ -131,7 +131,13 @@ std::vector<std::string> resolve_place(std::vector<Schema> const& versions,
     for (std::string name; std::getline(parts, name, '.');) {
         names.push_back(name);
     }
-    FieldChain const chain = follow_names(versions.front().state(), names);
+    Layout const state = versions.front().state();
+    FieldChain const chain = follow_names(state, names);
+    if (!chain.empty() && Type(state).type_of(chain[0]).form() == Form::table) {
+        throw Problem(fmt::format("`{}` is a table, whose entries only its grain can change; send "
+                                  "the grain a message with `janusc call`",
+                                  chain[0].name));
+    }
     if (chain.size() < names.size()) {
         throw Problem(fmt::format(
             "there is no field '{}'; `get` shows the fields, which are those of revision {}",
@@ -298,6 +304,76 @@ StoreRow require_fields(StoreRow row)
     return row;
 }
 
+// Returns the tables by their names. Without a schema, only the store knows them.
+std::map<std::string, detail::TableTag> tables_of(OpenStore& store, StoreKey const& key,
+                                                  StoreRow const& row, Type state)
+{
+    std::map<std::string, detail::TableTag> tables;
+    for (Member const& field : state.members()) {
+        if (state.type_of(field).form() == Form::table) {
+            tables[field.name] = field.tag;
+        }
+    }
+    if (store.may_have_tables(key, row)) {
+        detail::TableList const listed = unless_transient(store.list_tables(key).get());
+        for (detail::TableTag const tag : listed.tables) {
+            if (!state.has_member(tag)) {
+                tables[fmt::format("#{}", tag)] = tag;
+            }
+        }
+    }
+    return tables;
+}
+
+// Replaces each table that is not masked with a page of its entries, and returns their names.
+std::set<std::string> add_entries(Command const& command, StoreKey const& key, StoreRow const& row,
+                                  Schema const& schema, json::object& fields)
+{
+    TablePaging const& paging = command.paging;
+    Layout const state = schema.state();
+    auto const tables = tables_of(command.store, key, row, state);
+    if (!paging.table.empty()) {
+        if (!tables.contains(paging.table)) {
+            throw Problem(fmt::format("the grain has no table `{}`; without --table, `get` shows "
+                                      "all fields",
+                                      paging.table));
+        }
+        fields = {{paging.table, fields[paging.table]}};
+    }
+    std::set<std::string> shown;
+    for (auto const& [name, tag] : tables) {
+        if (!fields.contains(name) || fields[name] == json::value(secret_mask)) {
+            continue;
+        }
+        Type const table = Type(state).member(tag);
+        detail::EntryQuery query{.grain = key, .table = tag, .limit = paging.limit + 1};
+        query.keys = paging.after.empty() ? query.keys : keys_after(table, paging.after);
+        query.max_bytes = std::size_t{16} << 20; // as much as a grain may read
+        detail::EntryPage page = is_table_used(row.bytes, tag)
+                                     ? unless_transient(command.store.read_entries(query).get())
+                                     : detail::EntryPage{StoreStatus::done};
+        if (page.status != StoreStatus::done) {
+            throw Problem(fmt::format("the table `{}` is damaged; {}", name, page.failure.text));
+        }
+        fields[name] =
+            json_of_entries(table, std::move(page), paging.limit, schema.lookup, command.secrets);
+        shown.insert(name);
+    }
+    return shown;
+}
+
+void print_table(std::string const& name, json::value const& page)
+{
+    std::cout << name << (page.at("entries").as_array().empty() ? ": no entries\n" : ":\n");
+    for (json::value const& entry : page.at("entries").as_array()) {
+        std::cout << "  " << text_of(entry.at(0)) << ": " << text_of(entry.at(1)) << '\n';
+    }
+    if (json::value const& next = page.at("next"); !next.is_null()) {
+        std::cout << fmt::format("  more entries follow: --table '{}' --after '{}'\n", name,
+                                 string_of(next));
+    }
+}
+
 } // namespace
 
 int list(Command const& command)
@@ -358,6 +434,7 @@ int get(Command const& command)
             field.value() = json::value(secret_mask);
         }
     }
+    auto const tables = add_entries(command, key, row, schema, state.as_object());
     if (command.as_json) {
         std::cout << text_of({{"revision", row.revision},
                               {"etag", row.etag},
@@ -368,7 +445,11 @@ int get(Command const& command)
         return 0;
     }
     for (auto const& field : state.as_object()) {
-        std::cout << field.key() << ": " << text_of(field.value()) << '\n';
+        if (tables.contains(field.key())) {
+            print_table(field.key(), field.value());
+        } else {
+            std::cout << field.key() << ": " << text_of(field.value()) << '\n';
+        }
     }
     return 0;
 }
@@ -424,8 +505,12 @@ int remove(Command const& command)
     if (!is_damaged && !has_stored_replies(row)) {
         row = require_fields(std::move(row));
     }
+    TableEdit const tables{.retires_all = true};
     row.has_state = !is_damaged && keep_only_posts(row, command.store.clock().wall_time());
-    command.store.write({&key, 1}, {&row, 1});
+    command.store.write({&key, 1}, {&row, 1}, {&tables, 1});
+    if (command.store.may_have_tables(key, {})) { // also a table that the program has dropped
+        command.store.purge_entries();
+    }
     return 0;
 }
 

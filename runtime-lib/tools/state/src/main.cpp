@@ -3,7 +3,7 @@
 // runs:
 //
 //   janus-state text|json ACTION WORD...      the store is in JANUS_STORE
-//   janus-state --reveal text|json ACTION WORD...
+//   janus-state [--reveal] [--table=NAME] [--after=KEY] [--limit=N] text|json ACTION WORD...
 //   janus-state text|json diff OLD.json NEW.json [--store]
 //   janus-state text|json sql ENGINE SCHEMAS.json
 //   janus-state text cert|client-cert CLUSTER FOLDER
@@ -218,12 +218,28 @@ void sync_standard_output()
     }
 }
 
-// Runs one of the forms at the top of this file, and returns the exit code. After `--reveal`, the
+// Removes the options of TablePaging from the beginning of the words.
+TablePaging take_paging(std::span<std::string const>& words)
+{
+    TablePaging paging;
+    for (; !words.empty() && words[0].starts_with("--"); words = words.subspan(1)) {
+        std::string const value = words[0].substr(words[0].find('=') + 1);
+        if (words[0].starts_with("--limit=")) {
+            paging.limit = std::stoul(value);
+        } else {
+            (words[0].starts_with("--table=") ? paging.table : paging.after) = value;
+        }
+    }
+    return paging;
+}
+
+// Runs one of the forms at the top of this file, and returns the exit code. After the options, the
 // words are the format, the action and its arguments. The actions in the table open the store.
 int run(std::span<std::string const> words)
 {
     bool const reveals = !words.empty() && words[0] == "--reveal";
     words = words.subspan(reveals ? 1 : 0);
+    TablePaging const paging = take_paging(words);
     if (words.size() >= 4 && words[1] == "diff") {
         return diff(words.subspan(2), words[0] == "json");
     }
@@ -260,8 +276,8 @@ int run(std::span<std::string const> words)
             return report_unusable_store(error, words[0] == "json");
         }
         std::vector const arguments = with_full_type_name(action, *store, words.subspan(2));
-        int const code = action.run(
-            {*store, arguments, words[0] == "json", reveals ? Secrets::revealed : Secrets::masked});
+        int const code = action.run({*store, arguments, words[0] == "json",
+                                     reveals ? Secrets::revealed : Secrets::masked, paging});
         if (action.run == &dump) {
             sync_standard_output();
         }

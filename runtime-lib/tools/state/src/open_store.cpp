@@ -19,6 +19,7 @@
 #include "commit/grain_state.hpp"
 #include "membership/membership_view.hpp"
 #include "program/declared_options.hpp"
+#include "progress.hpp"
 #include "schema/state_types.hpp"
 #include "seams/real_world.hpp"
 #include "seams/threads.hpp"
@@ -107,6 +108,20 @@ template <class Result, class Call> Result result_of(Call call)
     return all_at_once<Result>(1, [&](std::size_t, auto done) { call(done); })[0];
 }
 
+// Starts `call(done)`, and returns at once.
+template <class Result, class Call> std::future<Result> future_of(Call call)
+{
+    auto const promise = std::make_shared<std::promise<Result>>();
+    std::future<Result> future = promise->get_future();
+    call([promise](Result result) { promise->set_value(std::move(result)); });
+    return future;
+}
+
+std::uint64_t checksum_of_row(std::string_view bytes, bool is_unfinished)
+{
+    return detail::checksum_of(is_unfinished ? "unfinished" : "", detail::checksum_of(bytes));
+}
+
 template <class Result> Result& succeeded(Result& result)
 {
     if (result.status == StoreStatus::unknown) {
@@ -155,6 +170,15 @@ bool fold_and_verify(StoreKey const& key, StoreRow& row)
     return key.type == detail::schema_type && row.has_state
                ? row.checksum == detail::checksum_of(row.bytes)
                : detail::StoredState().load(row);
+}
+
+bool try_finish(StoreRow& row)
+{
+    if (!row.has_state || row.checksum != checksum_of_row(row.bytes, /*is_unfinished=*/true)) {
+        return false;
+    }
+    row.checksum = detail::checksum_of(row.bytes);
+    return detail::StoredState().load(row);
 }
 
 OpenStore::OpenStore(std::string const& where, Access access) : where_(where)
@@ -359,8 +383,10 @@ std::vector<LoadResult> OpenStore::read(Keys keys)
         keys.size(), [&](std::size_t i, auto done) { store_->read(keys[i], done); });
     for (std::size_t i = 0; i < keys.size(); ++i) {
         if (!all[i].failure.is_row_specific && !fold_and_verify(keys[i], succeeded(all[i]).row)) {
-            all[i] = {
-                StoreStatus::unavailable, {}, 0, {damaged_state_text, /*is_row_specific=*/true}};
+            char const* const text = try_finish(all[i].row)
+                                         ? "the restore of its entries is unfinished; repeat it"
+                                         : damaged_state_text;
+            all[i] = {StoreStatus::unavailable, {}, 0, {text, /*is_row_specific=*/true}};
         }
     }
     return all;
@@ -476,11 +502,12 @@ std::vector<StoreRow> OpenStore::own(Keys keys, Purpose purpose)
     return rows;
 }
 
-void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
+void OpenStore::write(Keys keys, std::span<StoreRow const> rows, std::span<TableEdit const> tables)
 {
     detail::RealRandom random;
     auto results = all_at_once<CommitResult>(keys.size(), [&](std::size_t i, auto done) {
         StoreRow const& row = rows[i];
+        TableEdit const edit = tables.empty() ? TableEdit() : tables[i];
         bool const is_for_purge = needs_purge(row) || keys[i].type == detail::handover_row_type;
         std::string const bytes = row.bytes + detail::layout_trailer(row.layout);
         store_->commit({.key = keys[i],
@@ -491,12 +518,64 @@ void OpenStore::write(Keys keys, std::span<StoreRow const> rows)
                         .revision = row.revision,
                         .next_reminder = row.has_state ? row.next_reminder : RowTime(),
                         .erase = !row.has_state,
-                        .checksum = row.has_state ? detail::checksum_of(bytes) : 0,
+                        .checksum = row.has_state ? checksum_of_row(bytes, edit.is_unfinished) : 0,
                         .bytes = bytes,
-                        .purge_at = is_for_purge ? detail::purge_at_once : RowTime()},
+                        .purge_at = is_for_purge ? detail::purge_at_once : RowTime(),
+                        .tables = edit.entries,
+                        .retires_tables = edit.retires_all},
                        done);
     });
     std::ranges::for_each(results, &succeeded<CommitResult>);
+}
+
+// -- tables
+
+// A grain that is written in C++ has no layout.
+bool OpenStore::may_have_tables(StoreKey const& key, StoreRow const& row)
+{
+    detail::StoreTables const* const requests = store_->features().tables;
+    if (requests == nullptr || !requests->may_have_tables() ||
+        detail::is_runtime_row_type(key.type)) {
+        return false;
+    }
+    auto const [known, is_new] = has_tables_.try_emplace(row.layout, true);
+    if (is_new && !row.layout.empty()) {
+        known->second = Layout::decode(row.layout).transform(&Layout::has_tables).value_or(true);
+    }
+    return known->second;
+}
+
+detail::StoreTables& OpenStore::tables()
+{
+    if (store_->features().tables == nullptr) {
+        throw Problem("the store's engine has no tables");
+    }
+    return *store_->features().tables;
+}
+
+std::future<detail::TableList> OpenStore::list_tables(StoreKey const& key)
+{
+    return future_of<detail::TableList>([&](auto done) { tables().list_tables(key, done); });
+}
+
+std::future<detail::EntryPage> OpenStore::read_entries(detail::EntryQuery const& query)
+{
+    return future_of<detail::EntryPage>([&](auto done) { tables().read_entries(query, done); });
+}
+
+void OpenStore::purge_entries()
+{
+    constexpr std::size_t batch = 10'000; // holds up the commits of a program only briefly
+    Progress progress("deleting");
+    for (detail::EntryPurge purge{.has_more = true}; purge.has_more;) {
+        purge =
+            result_of<detail::EntryPurge>([&](auto done) { tables().purge_entries(batch, done); });
+        if (purge.status != StoreStatus::done) {
+            throw Problem(purge.failure.text + "\nThe grain is erased, and the purge of a running "
+                                               "program will delete its remaining entries.");
+        }
+        progress.add(0, purge.deleted);
+    }
 }
 
 } // namespace janus::tool

@@ -4,6 +4,7 @@
 // if the store fails.
 
 #include <functional>
+#include <future>
 #include <map>
 #include <set>
 #include <span>
@@ -16,6 +17,7 @@
 #include "seams/node_clock.hpp"
 #include "store/member_table.hpp"
 #include "store/store_engine.hpp"
+#include "store/tables.hpp"
 
 namespace janus::tool {
 
@@ -46,6 +48,26 @@ inline constexpr char const* damaged_state_text =
 /// Folds the row's changes into its snapshot. Returns false if the row is damaged.
 bool fold_and_verify(StoreKey const& key, StoreRow& row);
 
+/// Returns the result of a request, or throws Problem if it has failed for more than one row.
+template <class Result> Result unless_transient(Result result)
+{
+    if (result.status != StoreStatus::done && !result.failure.is_row_specific) {
+        throw Problem(result.failure.text);
+    }
+    return result;
+}
+
+/// What the write of a row does to the tables of its grain. The default keeps them.
+struct TableEdit {
+    bool retires_all = false;
+    std::shared_ptr<detail::TableWrite> entries = {};
+    /// More entries follow, so the row gets a checksum with which it counts as damaged.
+    bool is_unfinished = false;
+};
+
+/// Makes an unverified row intact if it was written with `is_unfinished`, and returns whether so.
+bool try_finish(StoreRow& row);
+
 class OpenStore {
 public:
     using Keys = std::span<StoreKey const>;
@@ -71,8 +93,18 @@ public:
     /// Makes this process the owner of the rows until it ends, and returns them without verifying
     /// them. Throws if a running program does not give one of them up.
     std::vector<StoreRow> own(Keys keys, Purpose purpose = Purpose::edit);
-    /// Writes changed copies of rows that `own` has returned.
-    void write(Keys keys, std::span<StoreRow const> rows);
+    /// Writes changed copies of rows that `own` has returned. `tables` is empty, or is as long.
+    void write(Keys keys, std::span<StoreRow const> rows, std::span<TableEdit const> tables = {});
+
+    /// Returns false if the store or the layout of the folded row shows that it has no tables.
+    bool may_have_tables(StoreKey const& key, StoreRow const& row);
+    /// Returns the requests for tables. Throws if the engine has none.
+    detail::StoreTables& tables();
+    /// These begin a request of `tables`, and leave the check of its result to the caller.
+    std::future<detail::TableList> list_tables(StoreKey const& key);
+    std::future<detail::EntryPage> read_entries(detail::EntryQuery const& query);
+    /// Deletes the entries of all retired tables, and shows its progress.
+    void purge_entries();
 
     /// Makes all later reads see the store as it was at one moment. Nothing may be written then.
     void read_from_snapshot();
@@ -117,6 +149,7 @@ private:
     std::unique_ptr<detail::MemberTable> members_; // opened on first use
     std::vector<Schema> schemas_;                  // the newest first
     std::map<StoreKey, std::uint64_t> lenders_;    // the owners that were asked for rows
+    std::map<std::string, bool> has_tables_;       // by encoded layout
 };
 
 } // namespace janus::tool

@@ -33,7 +33,7 @@ function fields(object) {
       h("dd", null, `and ${format.count(entries.length - maxShownElements)} more`)));
 }
 
-function value(shown) {
+export function value(shown) {
   if (shown === "<secret>") return badge("plain", "secret");
   if (typeof shown === "string") return h("span", { class: "string" }, JSON.stringify(shown));
   if (shown === null || typeof shown !== "object") return h("span", { class: "scalar" }, String(shown));
@@ -74,7 +74,10 @@ export function grain(cluster, parameters) {
   const source = shown.source === "memory" ? "From the grain's memory, including changes that are not committed yet."
     : shown.source && ["From the store, written ", ago(cluster, shown.stored_at_ms), "."];
   const { workflow } = shown;
-  const { status: _status, step: _step, error: _error, frame = {}, ...ownFields } = shown.state ?? {};
+  const state = Object.fromEntries(Object.entries(shown.state ?? {}).filter(([name]) => !shown.tables.includes(name)));
+  const { status: _status, step: _step, error: _error, frame = {}, ...ownFields } = state;
+  const tableLink = (table) =>
+    h("a", { href: `#/entries?${new URLSearchParams([...parameters, ["table", table]])}` }, "Show its entries");
   return [
     h("section", { class: "card summary" },
       h("div", { class: "row" }, h("h1", { class: "name grow" }, shown.grain.name),
@@ -88,7 +91,9 @@ export function grain(cluster, parameters) {
     Boolean(workflow?.error) && h("p", { class: "banner name", key: "error" }, workflow.error),
     workflow && timeLine(cluster, workflow),
     workflow && Object.keys(frame).length > 0 && card("Variables", null, h("div", { class: "state" }, fields(frame))),
-    card("State", source, shown.state ? h("div", { class: "state" }, fields(workflow ? ownFields : shown.state)) : empty(shown.note)),
+    card("State", source, shown.state ? h("div", { class: "state" }, fields(workflow ? ownFields : state)) : empty(shown.note)),
+    shown.tables.length > 0 && card("Tables", null, h("div", { class: "state" }, h("dl", { class: "fields" },
+      shown.tables.map((table) => fact(table, tableLink(table)))))),
     shown.pending_posts?.length > 0 && card("Pending posts", null, postTable(cluster, shown.pending_posts)),
     shown.dead_letters?.length > 0 && card("Dead letters", null, deadLetterTable(shown.dead_letters, parameters)),
   ];

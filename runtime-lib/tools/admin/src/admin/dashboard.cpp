@@ -347,7 +347,7 @@ char const* dashboard_content_type(std::string_view path)
 std::string_view method_of_endpoint(std::string_view path)
 {
     if (path == "/api/cluster" || path == "/api/grain" || path == "/api/grains" ||
-        path == "/api/posts" || path == "/api/dead-letters") {
+        path == "/api/grain/entries" || path == "/api/posts" || path == "/api/dead-letters") {
         return "GET";
     }
     if (path == "/api/drain" || path == "/api/migrate" || path == "/api/retry" ||
@@ -355,7 +355,7 @@ std::string_view method_of_endpoint(std::string_view path)
         return "POST";
     }
     throw ApiError(ApiError::not_found,
-                   "the endpoints below /api/ are cluster, grain, grains, "
+                   "the endpoints below /api/ are cluster, grain, grain/entries, grains, "
                    "posts, dead-letters, drain, migrate, retry, drop and workflow");
 }
 
@@ -407,6 +407,9 @@ private:
         ApiParameters const parameters(request);
         if (request.path == "/api/grain") {
             return inspect_grain(inspector_, parameters.grain(inspector_.node().grains));
+        }
+        if (request.path == "/api/grain/entries") {
+            return read_table_page(inspector_.node().grains, parameters);
         }
         std::int64_t const cursor = parameters.has("cursor") ? parameters.number("cursor") : 0;
         if (request.path == "/api/grains") {

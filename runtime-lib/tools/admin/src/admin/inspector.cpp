@@ -221,6 +221,7 @@ Task<json::value> inspect_grain(Inspector& inspector, StoreKey grain)
         }
     }
     described["grain"] = grain_json(node.grains, grain);
+    described["tables"] = table_names(*find_grain_type(node.grains, grain.type));
     described["all_nodes_replied"] = replies.size() >= node.live_members().size();
     if (find_grain_type(node.grains, grain.type)->persist == Persist::never) {
         described["note"] = "Grains of this type store no fields, so there is no state to show.";

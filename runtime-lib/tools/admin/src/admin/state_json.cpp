@@ -4,12 +4,12 @@
 #include "admin/state_json.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <map>
 #include <set>
 
-#include <boost/algorithm/hex.hpp>
 #include <fmt/format.h>
 
 #include <janus/detail/codec/enum_names.hpp>
@@ -19,6 +19,8 @@
 #include <janus/values/text/text.hpp>
 
 #include "codec/encoded_fields.hpp"
+#include "tables/key_encoding.hpp"
+#include "values/utf8.hpp"
 
 namespace janus::schema {
 
@@ -29,6 +31,8 @@ namespace {
 using detail::append_varint;
 using detail::ByteCursor;
 using detail::WireKind;
+
+constexpr char const* hex_digits = "0123456789abcdef";
 
 template <class T> json::value json_of_number(Type type, T number)
 {
@@ -92,6 +96,17 @@ public:
         return parts;
     }
 
+    json::value value(Type type, WireKind kind, ByteCursor& from)
+    {
+        // One level of the encoding can take several calls, because an option adds its own.
+        check(++depth_ <= 3 * detail::max_nesting);
+        json::value made = type.form() == Form::option ? value(type.element(), kind, from)
+                                                       : plain(type, kind, from);
+        check(!from.failed());
+        --depth_;
+        return made;
+    }
+
 private:
     // The schema does not describe the fields of such an error, so any of them may be secret.
     void add_error_value(json::object& fields, ByteCursor& from) const
@@ -104,17 +119,6 @@ private:
             fields[detail::error_value_field] =
                 masks_ ? std::string(secret_mask) : hexadecimal(bytes);
         }
-    }
-
-    json::value value(Type type, WireKind kind, ByteCursor& from)
-    {
-        // One level of the encoding can take several calls, because an option adds its own.
-        check(++depth_ <= 3 * detail::max_nesting);
-        json::value made = type.form() == Form::option ? value(type.element(), kind, from)
-                                                       : plain(type, kind, from);
-        check(!from.failed());
-        --depth_;
-        return made;
     }
 
     json::value plain(Type type, WireKind kind, ByteCursor& from)
@@ -195,6 +199,9 @@ private:
         }
         if (form == Form::record || form == Form::tuple) {
             return record(type, bytes);
+        }
+        if (form == Form::table) {
+            return json::value(table_placeholder);
         }
         if (type.is_sequence()) {
             return sequence(type, ByteCursor(bytes));
@@ -300,7 +307,13 @@ json::value json_of_timestamp(Timestamp time)
 
 std::string hexadecimal(std::string_view bytes)
 {
-    return boost::algorithm::hex_lower(std::string(bytes));
+    std::string digits(2 * bytes.size(), '0');
+    char* next = digits.data();
+    for (char const byte : bytes) {
+        *next++ = hex_digits[static_cast<unsigned char>(byte) >> 4];
+        *next++ = hex_digits[byte & 15];
+    }
+    return digits;
 }
 
 // -- JSON to bytes
@@ -624,10 +637,150 @@ std::optional<Timestamp> timestamp_of_json(json::value const& value)
 }
 
 std::string from_hexadecimal(std::string const& digits)
-try {
-    return boost::algorithm::unhex(digits);
-} catch (boost::algorithm::hex_decode_error const&) {
-    throw Problem("bytes are written as pairs of hexadecimal digits");
+{
+    static constexpr auto values = [] {
+        std::array<int, 256> all{};
+        all.fill(-1);
+        for (std::size_t value = 0; value < 16; ++value) {
+            auto const digit = static_cast<std::size_t>(hex_digits[value]);
+            all[digit] = all[value < 10 ? digit : digit - 'a' + 'A'] = static_cast<int>(value);
+        }
+        return all;
+    }();
+    std::string bytes(digits.size() / 2, '\0');
+    int all_bits = digits.size() % 2 == 0 ? 0 : -1;
+    char const* next = digits.data();
+    for (char& byte : bytes) {
+        int const high = values[static_cast<unsigned char>(*next++)];
+        int const both = high * 16 | values[static_cast<unsigned char>(*next++)];
+        all_bits |= both;
+        byte = static_cast<char>(both);
+    }
+    if (all_bits < 0) {
+        throw Problem("bytes are written as pairs of hexadecimal digits");
+    }
+    return bytes;
+}
+
+// -- tables
+
+namespace {
+
+// Takes the parts of one value from a key, or all remaining parts if the type is unknown.
+json::value take_table_key(Type type, std::string_view& key)
+{
+    json::array parts;
+    if (type.form() == Form::tuple) {
+        for (Member const& part : type.members()) {
+            parts.push_back(take_table_key(type.type_of(part), key));
+        }
+        return parts;
+    }
+    do {
+        std::optional<detail::KeyPart> const part = detail::take_key_part(key);
+        if (!part) {
+            throw Problem("the key of an entry does not fit its type");
+        }
+        if (auto const* const text = std::get_if<std::string>(&*part)) {
+            bool const is_text = type.form() != Form::bytes && detail::is_utf8(*text);
+            parts.emplace_back(is_text ? *text : hexadecimal(*text));
+        } else if (auto const* const number = std::get_if<detail::KeyInteger>(&*part)) {
+            parts.push_back(number->is_negative
+                                ? json_of_number(type, static_cast<i128>(-number->magnitude))
+                                : json_of_number(type, number->magnitude));
+        } else {
+            parts.push_back(json_of_float(std::get<double>(*part)));
+        }
+    } while (type.form() == Form::unknown && !key.empty());
+    return parts.size() == 1 ? parts[0] : json::value(parts);
+}
+
+// The first parts of a tuple are enough, and precede all keys that begin with them.
+void append_table_key(std::string& key, Type type, json::value const& value)
+{
+    Form const form = type.form();
+    bool const is_unknown = form == Form::unknown;
+    if (form == Form::tuple || (is_unknown && value.is_array())) {
+        expect(value.is_array() &&
+                   (is_unknown || value.get_array().size() <= type.members().size()),
+               type, value);
+        for (std::uint32_t tag = 0; json::value const& part : value.get_array()) {
+            append_table_key(key, type.member(++tag), part);
+        }
+    } else if (form == Form::string || form == Form::bytes || (is_unknown && value.is_string())) {
+        detail::append_key_part(key, is_unknown ? string_of(value) : body_of(type, value, {}));
+    } else if (form == Form::float32 || form == Form::float64) {
+        expect(value.is_number(), type, value);
+        detail::append_key_part(key, value.to_number<double>());
+    } else {
+        i128 const number = number_of(type, value);
+        detail::append_key_part(
+            key, detail::KeyInteger{static_cast<u128>(number < 0 ? -number : number), number < 0});
+    }
+}
+
+// A position is JSON unless that would name another key, or would need more than quotes in a shell.
+std::string position_of(Type table, std::string const& key, json::value const& decoded)
+{
+    try {
+        std::string text = text_of(decoded);
+        if (!text.contains('\'') && keys_after(table, text).low == detail::key_after(key)) {
+            return text;
+        }
+    } catch (Problem const&) { // such as NaN, or a number of more than 64 bits
+    }
+    return "0x" + hexadecimal(key);
+}
+
+} // namespace
+
+bool is_table_used(std::string_view state, detail::TableTag table)
+{
+    std::array const path{table, std::uint32_t{1}};
+    detail::EncodedPart const count = detail::field_at_path(state, path);
+    return !count.bytes.empty() && ByteCursor(count.bytes.substr(count.head.size())).varint() != 0;
+}
+
+json::value json_of_entry(Type table, detail::StoredEntry const& entry, SchemaLookup const& lookup,
+                          Secrets secrets)
+{
+    std::string_view rest = entry.key;
+    json::value key = take_table_key(table.element().member(1), rest);
+    ByteCursor from(entry.value);
+    u128 const field = from.varint();
+    json::value value =
+        Decoder(lookup, secrets)
+            .value(table.element().member(2), static_cast<WireKind>(field & 7), from);
+    if (!rest.empty() || field >> 3 != 1 || !from.at_end()) {
+        throw Problem("an entry does not fit its type");
+    }
+    return json::array{std::move(key), std::move(value)};
+}
+
+json::object json_of_entries(Type table, detail::EntryPage page, std::size_t limit,
+                             SchemaLookup const& lookup, Secrets secrets)
+{
+    page.entries.resize(std::min(page.entries.size(), limit));
+    json::array entries;
+    for (detail::StoredEntry const& entry : page.entries) {
+        entries.push_back(json_of_entry(table, entry, lookup, secrets));
+    }
+    json::value next;
+    if (page.is_full) {
+        next = position_of(table, page.entries.back().key, entries.back().at(0));
+    }
+    return {{"entries", std::move(entries)}, {"next", std::move(next)}};
+}
+
+detail::KeyRange keys_after(Type table, std::string const& position)
+{
+    std::string key;
+    if (position.starts_with("0x")) {
+        key = from_hexadecimal(position.substr(2));
+    } else {
+        append_table_key(key, table.element().member(1), parse(position));
+    }
+    return {detail::key_after(std::move(key))};
 }
 
 // -- keys

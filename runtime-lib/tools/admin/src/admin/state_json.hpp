@@ -11,6 +11,7 @@
 #include <janus/values/time_values.hpp>
 
 #include "schema/schema.hpp"
+#include "store/tables.hpp"
 
 namespace janus::schema {
 
@@ -27,6 +28,26 @@ enum class Secrets { masked, revealed };
 /// only bytes.
 json::value json_of_record(Type type, std::string_view fields, SchemaLookup const& lookup,
                            Secrets secrets = Secrets::masked);
+
+// -- tables
+
+/// Stands for a table in the JSON of a state, because its entries are not in the state's bytes.
+inline constexpr std::string_view table_placeholder = "<table>";
+
+/// Returns whether a folded state has ever changed the table. If not, the table is empty whatever
+/// the store holds.
+bool is_table_used(std::string_view state, detail::TableTag table);
+/// Decodes an entry to the array of its key and its value. The table's type may be unknown.
+json::value json_of_entry(Type table, detail::StoredEntry const& entry, SchemaLookup const& lookup,
+                          Secrets secrets = Secrets::masked);
+/// Returns the `entries` of a page that was read with one entry more than `limit`. Unless the table
+/// ends there, `next` is the position of the last entry.
+json::object json_of_entries(Type table, detail::EntryPage page, std::size_t limit,
+                             SchemaLookup const& lookup, Secrets secrets = Secrets::masked);
+/// Returns the keys after a position, which is the JSON of a key, or `0x` and the bytes of one.
+detail::KeyRange keys_after(Type table, std::string const& position);
+
+// -- JSON to bytes
 
 /// Says which fields the JSON of a struct or a case must have. Stored state needs all, so that a
 /// forgotten field is not reset. A message may leave out optional fields and those with a default.

@@ -15,6 +15,7 @@
 #include "delivery/stored_posts.hpp"
 #include "message/runtime.hpp"
 #include "queries/column_fields.hpp"
+#include "schema/state_types.hpp"
 #include "store/view/columns.hpp"
 #include "task/until.hpp"
 
@@ -299,6 +300,67 @@ Task<json::value> IndexSearch::search(GrainType const& type, ApiParameters param
     response["grains"] = found_grains_json(node_.grains, type, rows);
     response["cursor"] = cursors_.remember(std::move(next));
     co_return json::value(std::move(response));
+}
+
+// -- the entries of tables
+
+json::array table_names(GrainType const& type)
+{
+    Layout const state = schema_in_program(type).state();
+    json::array names;
+    for (schema::Member const& field : LayoutType(state).members()) {
+        if (!field.is_secret && LayoutType(state, field.type).form() == LayoutForm::table) {
+            names.emplace_back(field.name);
+        }
+    }
+    return names;
+}
+
+Task<json::value> read_table_page(GrainHost& host, ApiParameters parameters)
+{
+    constexpr std::size_t entries_per_page = 50;
+    StoreKey const grain = parameters.grain(host);
+    GrainType const& type = parameters.grain_type(host);
+    std::string const name = parameters.text("table");
+    if (!std::ranges::contains(table_names(type), json::value(name))) {
+        throw ApiError(ApiError::not_found,
+                       fmt::format("{} has no table '{}', or that is secret", type.name, name));
+    }
+    schema::Schema known = schema_in_program(type);
+    Layout const state = known.state();
+    TableTag const tag = LayoutType(state).find_named(name)->tag;
+    LayoutType const table = LayoutType(state).member(tag);
+    bool is_damaged = false;
+    bool is_used = false;
+    auto reading = visit_stored_rows(host, std::vector<StoreKey>(1, grain), [&](FoundRow& found) {
+        is_damaged = found.is_damaged;
+        remove_conflicting_fields(known, found.row.layout); // such as a map before its migration
+        is_used = found.row.has_fields() && schema::is_table_used(found.row.bytes, tag) &&
+                  LayoutType(known.state()).has_member(tag);
+    });
+    co_await reading;
+    EntryPage page{StoreStatus::done};
+    if (is_used && !is_damaged) {
+        EntryQuery query{.grain = grain, .table = tag, .limit = entries_per_page + 1};
+        if (parameters.has("after")) {
+            query.keys = schema::keys_after(table, parameters.text("after"));
+        }
+        Completion<EntryPage> const read;
+        host.store().features().tables->read_entries(std::move(query), read.callback());
+        auto waiting = read.wait(deadline_in(admin_store_timeout.millis()));
+        if (bool const is_done = co_await waiting; !is_done) {
+            throw store_is_unavailable();
+        }
+        page = std::move(read.result());
+    }
+    if (is_damaged || page.failure.is_row_specific) {
+        throw ApiError(ApiError::conflict, "the grain is damaged; see `janusc state verify`");
+    }
+    if (page.status != StoreStatus::done) {
+        throw store_is_unavailable();
+    }
+    co_return json::value(
+        schema::json_of_entries(table, std::move(page), entries_per_page, lookup_in_program(host)));
 }
 
 // -- dead letters and pending posts

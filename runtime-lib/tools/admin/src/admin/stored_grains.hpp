@@ -1,7 +1,7 @@
 #pragma once
 // The requests of the dashboard's API that read the store: lists of grains, searches by an index,
-// dead letters and pending posts. They own no row. Their tasks throw ApiError if the store fails or
-// is slow, and StoreError if it cannot be opened.
+// entries of tables, dead letters and pending posts. They own no row. Their tasks throw ApiError if
+// the store fails or is slow, and StoreError if it cannot be opened.
 
 #include <vector>
 
@@ -70,6 +70,11 @@ private:
     ObservedNode const node_;
     CursorTable<Position> cursors_;
 };
+
+/// Returns the names of the type's tables, except those that are secret.
+schema::json::array table_names(GrainType const& type);
+/// Yields the response to `GET /api/grain/entries`. Also throws schema::Problem.
+Task<schema::json::value> read_table_page(GrainHost& host, ApiParameters parameters);
 
 // DeadLetterSearch looks for dead letters in the rows of the grains that post. The store has no
 // index of them, so an operator starts the search, and each request continues it for a short time.
