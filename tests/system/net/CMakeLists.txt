@@ -20,7 +20,7 @@ foreach(name sockets http)
     COMMAND janusc test --sim --seeds 5 --faults mild "${here}/${name}_test.jan")
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}net/chat simulated" COMMAND janusc test --sim --nodes 3
-  --seeds 20 --faults mild "${PROJECT_SOURCE_DIR}/examples/chat/main.jan")
+  --seeds 20 --faults mild "${here}/chat_test.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/game simulated" COMMAND janusc test --sim --nodes 3
   --seeds 10 --faults mild "${PROJECT_SOURCE_DIR}/examples/game_server/main.jan")
 add_test(NAME "${JANUS_TEST_PREFIX}net/slow clients"

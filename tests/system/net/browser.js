@@ -5,9 +5,9 @@ const { execSync } = require("node:child_process");
 const { assert, once, start, tests } = require("./programs");
 const { open, quit } = require("./chromium");
 
-// The examples run in a copy, because the game needs its generated client.
+// The examples run in a copy, because they need their generated clients.
 for (const name of ["chat", "game_server"]) fs.cpSync(`${__dirname}/../../../examples/${name}`, name, { recursive: true });
-execSync("janusc api javascript main.jan > public/api.js", { cwd: "game_server" });
+for (const cwd of ["chat", "game_server"]) execSync("janusc api javascript main.jan > public/api.js", { cwd });
 const example = (name, words, store = name) => start(`exec ${name} --store ${process.cwd()}/${store}.db ${words}`, { cwd: name });
 const isLive = "connection.innerText.startsWith('Connected')";
 
@@ -61,58 +61,33 @@ async function play(port, name) {
 }
 
 tests({
-  async "two windows and a terminal chat, also after a restart"() {
-    let chat = await example("chat", "0 0");
-    const [ann, bob] = [await open(chat.ports[0]), await open(chat.ports[0])];
-    await ann.enter("ann");
-    await ann.shows("here", "ann");
-    await bob.enter("bob");
-    await ann.enter("<b>hello</b>");
-    await bob.shows("lines", "ann: <b>hello</b>");
-    const terminal = net.connect(chat.ports[1], "127.0.0.1");
-    terminal.write("cid\r\nhi\r\n");
-    for (let heard = ""; !heard.includes("ann: <b>");) heard += await once(terminal, "data");
-    await ann.shows("here", "ann, bob, cid");
-    await ann.shows("lines", "cid: hi");
-    terminal.end();
-    await bob.close();
-    await ann.until("here.innerText === 'here: ann'");
-    await chat.end();
-    await ann.shows("here", "away");
-    chat = await example("chat", `${chat.ports[0]} 0`);
-    await ann.shows("here", "ann");
-    await ann.shows("lines", "cid: hi");
-    await ann.close();
-    await chat.end();
-  },
   async "the chat continues on three nodes through a kill and a drain"() {
-    const node = (port) => example("chat", `--cluster talk ${port} 0`);
+    const node = (port) => example("chat", `--cluster talk --port ${port}`);
     const nodes = await Promise.all([0, 0, 0].map(node));
-    const names = ["ann", "bob", "cid"];
+    const names = ["ann", "bob", "cid"], said = [];
     const windows = await Promise.all(nodes.map(({ ports }) => open(ports[0])));
-    const said = ["ann: <b>hello</b>", "cid: hi"]; // in the previous test
     const all = (check) => Promise.all(windows.map(check));
-    const here = (window, text) => window.until(`here.innerText === "here: ${text}"`);
+    const online = (window, present) => window.until(`online.innerText === "Online: ${present.join(", ")}"`);
     // Every window must show every line exactly once and in the same order.
     async function say(speaker, text) {
+      await windows[speaker].until("document.activeElement === text");
       await windows[speaker].enter(text);
-      said.push(`${names[speaker]}: ${text}`);
-      const wanted = JSON.stringify(said.join());
-      return (window) => window.until(`[...lines.children].map((line) => line.textContent).join() === ${wanted}`);
+      const wanted = JSON.stringify((said.push(text), said.join()));
+      return (window) => window.until(`[...lines.querySelectorAll("p")].map((line) => line.textContent).join() === ${wanted}`);
     }
     for (const [at, window] of windows.entries()) await window.enter(names[at]);
-    await all((window) => here(window, "ann, bob, cid"));
-    await all(await say(0, "hello again"));
+    await all((window) => online(window, names));
+    await all(await say(0, "hello"));
 
-    // Each node ends once, so the room and the group's home cannot all stay where they are.
+    // Each node ends once, so the room cannot stay where it is.
     for (const [at, how] of ["SIGKILL", "SIGTERM", "SIGKILL"].entries()) {
       const others = windows.filter((_, other) => other !== at);
       if (how === "SIGTERM") await nodes[at].end(); else nodes[at].kill(how);
-      await Promise.all(others.map((window) => here(window, names.filter((_, other) => other !== at).join(", "))));
+      await Promise.all(others.map((window) => online(window, names.filter((_, other) => other !== at))));
       const isShown = await say((at + 1) % 3, `${names[at]} is away`);
       await Promise.all(others.map(isShown));
       nodes[at] = await node(nodes[at].ports[0]);
-      await all((window) => here(window, "ann, bob, cid"));
+      await all((window) => online(window, names));
       await all(isShown);
     }
     await all((window) => window.close());

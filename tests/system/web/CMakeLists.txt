@@ -19,6 +19,8 @@ add_test(NAME "${JANUS_TEST_PREFIX}web/parallel"
 if(NOT JANUS_SANITIZE) # A sanitizer cannot be linked statically, and needs much memory.
   add_test(NAME "${JANUS_TEST_PREFIX}web/peers"
     COMMAND bash "${here}/peers.sh" "$<TARGET_FILE_DIR:janusc>" "${CMAKE_CURRENT_BINARY_DIR}/npm")
+  add_test(NAME "${JANUS_TEST_PREFIX}web/chat"
+    COMMAND bash "${here}/../net/with_node.sh" "$<TARGET_FILE_DIR:janusc>" "${here}/chat.js")
   add_test(NAME "${JANUS_TEST_PREFIX}web/linking"
     COMMAND bash "${here}/linking.sh" "$<TARGET_FILE:janusc>" "$<TARGET_FILE:janus-state>")
 endif()
