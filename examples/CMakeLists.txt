@@ -28,7 +28,7 @@ function(add_example name folder)
   endif()
 endfunction()
 
-foreach(name agent chat conduit game_server kv_store marketplace wallet)
+foreach(name agent chat conduit game_server job_queue kv_store marketplace wallet)
   add_example(${name} ${name})
 endforeach()
 add_example(counter counter program)

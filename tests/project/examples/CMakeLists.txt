@@ -7,10 +7,12 @@ endif()
 
 add_test(NAME "${JANUS_TEST_PREFIX}examples/deployment on three nodes"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/shop.sh" "$<TARGET_FILE:shop>")
-foreach(example counter kv_store)
+add_test(NAME "${JANUS_TEST_PREFIX}examples/counter"
+  COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/expected_output.sh" "$<TARGET_FILE:counter>"
+          "${PROJECT_SOURCE_DIR}/examples/counter/main.jan")
+foreach(example chat job_queue kv_store)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/${example}"
-    COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/expected_output.sh" "$<TARGET_FILE:${example}>"
-            "${PROJECT_SOURCE_DIR}/examples/${example}/main.jan")
+    COMMAND ${harness} "${CMAKE_CURRENT_SOURCE_DIR}/${example}.py")
 endforeach()
 add_test(NAME "${JANUS_TEST_PREFIX}examples/mixed_cpp"
   COMMAND bash "${CMAKE_CURRENT_SOURCE_DIR}/expected_output.sh" "$<TARGET_FILE:mixed_cpp>"
@@ -50,6 +52,9 @@ if(NOT JANUS_SANITIZE)
   add_test(NAME "${JANUS_TEST_PREFIX}examples/wallet simulated"
     COMMAND janusc test --sim --nodes 3 --faults all --seeds 30 --time 1h
             "${PROJECT_SOURCE_DIR}/examples/wallet/main.jan")
+  add_test(NAME "${JANUS_TEST_PREFIX}examples/job_queue simulated"
+    COMMAND janusc test --sim --nodes 3 --faults all,no-failover --seeds 20 --time 1h
+            "${PROJECT_SOURCE_DIR}/examples/job_queue/main.jan")
   add_test(NAME "${JANUS_TEST_PREFIX}examples/conduit simulated"
     COMMAND janusc test --sim --nodes 3 --faults all,no-failover --seeds 10 --time 2h
     WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/examples/conduit")
