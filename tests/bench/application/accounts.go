@@ -1,5 +1,6 @@
 // A stateless service with the routes of transfers.jan. Each request is one prepared statement, and
-// so one round trip and one transaction. Its argument is the URL of the database.
+// so one round trip and one transaction. Its argument is the URL of the database. Two further
+// arguments, a route and its statement, replace those routes.
 package main
 
 import (
@@ -59,6 +60,9 @@ func main() {
 	database := must(sql.Open("postgres", os.Args[1]+"&enable_bitmapscan=off"))
 	database.SetMaxOpenConns(connections)
 	database.SetMaxIdleConns(connections)
+	if len(os.Args) > 2 {
+		statements = map[string]string{os.Args[2]: os.Args[3]}
+	}
 	prepared := service{}
 	for name, text := range statements {
 		prepared[name] = must(database.Prepare(text))

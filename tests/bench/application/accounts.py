@@ -10,7 +10,7 @@ import time
 
 from nodes import fetch
 from processes import expect, expect_equal, wait_until
-from servers import Service, start_janus
+from servers import Service, build_go, start_janus
 
 FIRST_ACCOUNT = 10_000_000  # all numbers have eight digits
 HOT_ACCOUNTS = 1000
@@ -157,7 +157,7 @@ def name_of(operation, load, kind):
 
 def compare_with_go(bench):
     options, postgresql = bench.options, bench.postgresql
-    proxy = Service(None, [bench.build_go("delay"), postgresql.port, f"{DISTANCE_MS}ms"])
+    proxy = Service(None, [build_go("delay"), postgresql.port, f"{DISTANCE_MS}ms"])
     systems = {}
 
     def add_system(title, create_bank, start, tail=0):
@@ -182,7 +182,7 @@ def compare_with_go(bench):
         systems[title] = measure
 
     def start_go(database):
-        return Service(database, [bench.build_go("accounts"), database.url])
+        return Service(database, [build_go("accounts"), database.url])
 
     add_system("Go", functools.partial(create_go_bank, postgresql, options.rows), start_go)
     for build in bench.builds:

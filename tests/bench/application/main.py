@@ -95,12 +95,6 @@ class Bench:
     def skips(self, cell):
         return any(re.search(pattern, cell) for pattern in self.options.skip)
 
-    @functools.cache
-    def build_go(self, name):
-        debian_packages = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
-        run("go", "build", "-o", f"go_{name}", HERE / f"{name}.go", env=debian_packages)
-        return f"./go_{name}"
-
     def compare(self, title, systems, group_size=None):
         """Prints a column for each system, which is a function that returns its figures by name.
 

@@ -13,7 +13,7 @@ import re
 import time
 
 from processes import expect_equal
-from servers import Connection, Service, start_janus
+from servers import Connection, Service, build_go, start_janus
 
 SELLER_CODE = "code"
 PRODUCTS = 12
@@ -146,7 +146,7 @@ def compare_orders(bench):
     def measure(start, tables):
         return asyncio.run(measure_orders(bench.postgresql, start, tables, bench.options.seconds))
 
-    start = functools.partial(start_go_shop, bench.build_go("shop"))
+    start = functools.partial(start_go_shop, build_go("shop"))
     systems = {"Go": functools.partial(measure, start, "carts, orders, products")}
     for build in (build for build in bench.builds if build.has("marketplace")):
         start = functools.partial(start_marketplace, build.program("marketplace"), ORDER_NODES)

@@ -4,6 +4,7 @@ import asyncio
 import collections
 import contextlib
 import copy
+import functools
 import itertools
 import os
 import signal
@@ -39,6 +40,14 @@ def cpu_seconds(pid):
         return 0
 
 
+@functools.cache
+def build_go(name):
+    debian_packages = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
+    source = Path(__file__).with_name(f"{name}.go")
+    run("go", "build", "-o", f"go_{name}", source, env=debian_packages)
+    return f"./go_{name}"
+
+
 class Postgresql:
     """One server on the loopback interface, in which each system gets its own databases."""
 
@@ -71,7 +80,8 @@ class Postgresql:
         children = set(map(int, run("pgrep", "-P", first).split())) - self.own_backends
         ended = Path(f"/proc/{first}/stat").read_text().rpartition(")")[2].split()[13:15]
         seconds = sum(map(int, ended)) / os.sysconf("SC_CLK_TCK")
-        seconds += sum(map(cpu_seconds, [first, *children, *(node.pid for node in service.nodes)]))
+        nodes = [node.pid for node in service.nodes] if service else []
+        seconds += sum(map(cpu_seconds, [first, *children, *nodes]))
         return Usage(seconds, int(statements), int(log_position), time.monotonic())
 
     def rows_written(self, before, after):
@@ -134,7 +144,7 @@ class Service(contextlib.AbstractContextManager):
         for _ in range(count):
             name = f"node_{next(serial_numbers)}"
             self.nodes.append(Process(command, name + ".log", env))
-        listening = r"[Ll]istening on (?:http://127.0.0.1:|port )(\d+)"
+        listening = r'(?:[Ll]istening on (?:http://127.0.0.1:|port )|"port":)(\d+)'
         self.ports = [int(node.await_log(listening)) for node in self.nodes]
         self.url = f"http://127.0.0.1:{self.ports[0]}"
 

@@ -10,7 +10,7 @@ import accounts
 from accounts import CONNECTIONS, HOT_ACCOUNTS, LOW_RATE, TRANSFER_TAIL
 from nodes import fetch
 from processes import wait_until
-from servers import Service, start_janus
+from servers import Service, build_go, start_janus
 
 NODES = 3
 # With a smaller table the server would scan it, and lock the two rows in any order.
@@ -123,7 +123,7 @@ def measure(start, bank, route, seconds):
 
 
 def compare_transfers(bench):
-    go, go_bank = bench.build_go("accounts"), accounts.create_go_bank(bench.postgresql, GO_ROWS)
+    go, go_bank = build_go("accounts"), accounts.create_go_bank(bench.postgresql, GO_ROWS)
     start_go = functools.partial(Service, go_bank.database, [go, go_bank.database.url])
     seconds = bench.options.seconds
     systems = {"Go": functools.partial(measure, start_go, go_bank, "transfer", seconds)}
