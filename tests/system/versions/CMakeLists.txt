@@ -1,6 +1,6 @@
 # Hands stores with pending work from one version of a program, or of Janus, to another.
 
-foreach(name frozen_formats other_formats stranded_work
+foreach(name frozen_formats other_formats stranded_work changed_tables
     "format_migration sqlite" "format_migration postgresql"
     "renames sqlite" "renames postgresql")
   separate_arguments(words UNIX_COMMAND "${name}")

@@ -226,6 +226,7 @@ private:
                 }
                 if ((adds_name && &version == &*newest) || &version == &*last_run) {
                     std::ranges::move(find_renames(before, now), std::back_inserter(all));
+                    std::ranges::move(find_table_misfits(before, now), std::back_inserter(all));
                 }
             }
         }

@@ -30,6 +30,28 @@ bool has_moved_parameter(Schema const& before, Schema const& now)
     });
 }
 
+std::uint32_t outermost_tag(LayoutDifference const& one)
+{
+    return static_cast<std::uint32_t>(std::stoul(one.path));
+}
+
+// Compares each table of `before` with the field that it is now. A comparison of the whole states
+// would report a change only where its type first appears.
+std::vector<LayoutDifference> compare_tables(Type before, Type now, std::string const& grain)
+{
+    std::vector<LayoutDifference> all;
+    for (Member const& field : now.members()) {
+        if (Type const table = before.member(field.tag); table.form() == Form::table) {
+            for (LayoutDifference& one : compare_layouts(
+                     table, now.type_of(field), LayoutUse::state, grain + '.' + field.name)) {
+                one.path = fmt::format("{}/{}", field.tag, one.path);
+                all.push_back(std::move(one));
+            }
+        }
+    }
+    return all;
+}
+
 } // namespace
 
 std::vector<Misfit> find_key_misfits(Schema const& before, Schema const& now)
@@ -76,9 +98,18 @@ std::vector<Misfit> find_renames(Schema const& before, Schema const& now)
     }
     detail::StateTypes const types(now);
     auto const revision = static_cast<std::uint32_t>(before.revision());
-    auto const changes = compare_layouts(before.state(), now.state(), LayoutUse::state, now.name());
+    Layout const stored = before.state();
+    Layout const own = now.state();
+    auto const is_of_table = [&](LayoutDifference const& one) {
+        return Type(stored).member(outermost_tag(one)).form() == Form::table;
+    };
+    auto changes = compare_layouts(stored, own, LayoutUse::state, now.name());
+    std::erase_if(changes, [&](LayoutDifference const& one) {
+        return is_of_table(one) && Type(own).has_member(outermost_tag(one));
+    });
+    std::ranges::move(compare_tables(stored, own, now.name()), std::back_inserter(changes));
     auto const is_checked = [&](LayoutDifference const& one) {
-        return !types.is_frame(static_cast<std::uint32_t>(std::stoul(one.path)));
+        return !types.is_frame(outermost_tag(one));
     };
     // A field may also have moved into or out of a struct.
     auto const added = std::ranges::find_if(changes, [&](LayoutDifference const& one) {
@@ -91,13 +122,15 @@ std::vector<Misfit> find_renames(Schema const& before, Schema const& now)
         std::string const& other = may_have_moved ? added->member.name : one.counterpart;
         if (one.kind != LayoutDifference::Kind::removed || other.empty() || now.ignores(name) ||
             before.ignores(other) || !is_checked(one) ||
-            !is_left_alone(types, revision, static_cast<std::uint32_t>(std::stoul(one.path)))) {
+            !(is_of_table(one) || is_left_alone(types, revision, outermost_tag(one)))) {
             continue;
         }
         std::string const cure =
             may_have_moved
-                ? fmt::format("is gone, and {} is new. If it has moved, write a `migrate` step",
-                              added->place)
+                ? fmt::format("is gone, and {} is new. If it has moved, {}", added->place,
+                              is_of_table(one) ? "move it back, because `migrate` never visits the "
+                                                 "entries of a table"
+                                               : "write a `migrate` step")
             : other == one.member.name
                 ? fmt::format("is stored as `{0}`. To keep its data, write @was(\"{0}\") before it",
                               name)
@@ -109,6 +142,21 @@ std::vector<Misfit> find_renames(Schema const& before, Schema const& now)
              fmt::format(
                  "{}. To give up the stored values, write @ignores(\"{}\") before the grain", cure,
                  name)});
+    }
+    return found;
+}
+
+std::vector<Misfit> find_table_misfits(Schema const& before, Schema const& now)
+{
+    std::vector<Misfit> found;
+    if (before.revision() > now.revision()) {
+        return found; // loading refuses each migrated row
+    }
+    for (LayoutDifference const& one : compare_tables(before.state(), now.state(), now.name())) {
+        if (one.effect >= detail::ReadEffect::refuses_all) {
+            found.push_back({one.place, fmt::format("was {}, is {}{}", one.written_name,
+                                                    one.reader_name, needs_new_table)});
+        }
     }
     return found;
 }

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "schema/misfits.hpp"
 #include "schema/state_types.hpp"
 
 namespace janus::tool {
@@ -189,7 +190,13 @@ struct RollbackLimits {
         using enum Difference::Refusal;
         TypeChanges const changes = compare_types(place, before, now);
         for (LayoutDifference const& one : changes) {
-            if (one.reverse == ReadEffect::skips) {
+            if (one.reverse == ReadEffect::skips && before.form() == Form::table) {
+                found.push_back({false, one.place,
+                                 "the old version can read an entry in which it is set, but that "
+                                 "turn can then neither store nor send a value of this type, "
+                                 "except to a browser",
+                                 possible});
+            } else if (one.reverse == ReadEffect::skips) {
                 found.push_back({false, one.place,
                                  "the old version keeps it, but cannot change, replace or move a "
                                  "value that has it. If the field is set, a grain cannot send the "
@@ -242,6 +249,45 @@ std::string describe_rollback(Schema const& before, Schema const& now,
     return std::ranges::none_of(back, is_unreadable)
                ? ""
                : "the old version cannot read every state of the new one";
+}
+
+// Reports the changes to the stored tables, for which no `migrate` step can account, and removes
+// those fields from both states.
+void extract_tables(Schema const& schema, Layout& before, Layout& now,
+                    std::vector<Difference>& found)
+{
+    std::set<std::uint32_t> tags;
+    for (Member const& field : Type(before).members()) {
+        if (Type(before, field.type).form() != Form::table) {
+            continue;
+        }
+        tags.insert(field.tag);
+        Member const* const same = Type(now).find(field.tag);
+        std::string const place = schema.name() + '.' + (same != nullptr ? *same : field).name;
+        TypeChanges changes =
+            compare_types(place, {before, field.type}, Type(now).member(field.tag));
+        std::erase_if(changes, [&](LayoutDifference const& one) {
+            return is_unread(one) && schema.ignores(one.member.stored_name);
+        });
+        std::ranges::move(describe_stored(changes, needs_new_table), std::back_inserter(found));
+        if (same != nullptr && same->name != field.name) {
+            found.push_back({false, schema.name() + '.' + field.name,
+                             fmt::format("was renamed to `{}`", same->name)});
+        } else if (same == nullptr && !schema.ignores(field.stored_name)) {
+            found.push_back(
+                {true, place,
+                 fmt::format("is no longer read; if it was renamed, write @was(\"{0}\"). "
+                             "To give up its entries, `clear` it in one release, and "
+                             "write @ignores(\"{0}\") in the next",
+                             field.stored_name)});
+        }
+    }
+    for (Layout* const state : {&before, &now}) {
+        if (state->root >= Layout::first_node) {
+            std::erase_if(state->members_of(state->root),
+                          [&](Member const& field) { return tags.contains(field.tag); });
+        }
+    }
 }
 
 } // namespace
@@ -303,15 +349,16 @@ void compare_fields(Schema const& before, Schema const& now, std::vector<Differe
 {
     std::vector<Difference> found;
     detail::StateTypes const types(now);
-    Layout const old_state = before.state();
-    Layout const new_state = now.state();
+    Layout old_state = before.state();
+    Layout new_state = now.state();
+    extract_tables(now, old_state, new_state, found);
     auto const chain = types.steps_from(static_cast<std::uint32_t>(before.revision()));
     if (chain.empty()) {
         TypeChanges changes = compare_types(now.name(), old_state, new_state);
         std::erase_if(changes, [&](LayoutDifference const& one) {
             return is_unread(one) && now.ignores(one.member.stored_name);
         });
-        found = describe_stored(changes);
+        std::ranges::move(describe_stored(changes), std::back_inserter(found));
     } else {
         MigrationCheck check(now.name(), old_state, new_state, types, found);
         std::vector<Step> const steps = now.steps(LayoutFor::tools);
@@ -322,7 +369,7 @@ void compare_fields(Schema const& before, Schema const& now, std::vector<Differe
     }
     std::string const rollback = describe_rollback(before, now, types);
     if (!rollback.starts_with("the old version refuses")) {
-        find_rollback_limits(before, now.name(), old_state, new_state, found);
+        find_rollback_limits(before, now.name(), before.state(), now.state(), found);
     }
     bool const needs_new_nodes = std::ranges::any_of(found, &Difference::prevents_rollback);
     if (needs_new_nodes && now.revision() == before.revision()) {

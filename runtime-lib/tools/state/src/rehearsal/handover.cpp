@@ -206,6 +206,40 @@ ValueComparison compare_records(Type type, SchemaLookup const& lookup, std::stri
     return comparison;
 }
 
+// Compares the entries that two stores have in the tables of one grain, as `compare_records` does.
+std::vector<ValueChange> compare_entries(Schema const& schema, StoreKey const& grain,
+                                         Snapshot const& before, Snapshot const& after)
+{
+    ValueComparison comparison;
+    Layout const state = schema.state();
+    for (Member const& field : Type(state).members()) {
+        auto const entries_in = [&](Snapshot const& store) -> auto const& {
+            static detail::MemoryTables::Entries const no_entries;
+            auto const tables = store.tables.find(grain);
+            bool const exists = tables != store.tables.end() && tables->second.contains(field.tag);
+            return exists ? tables->second.at(field.tag) : no_entries;
+        };
+        Type const table(state, field.type);
+        ValuePlace const place = ValuePlace() / field;
+        auto const& first = entries_in(before);
+        auto const& second = entries_in(after);
+        if (table.form() == Form::table && first.size() != second.size()) {
+            comparison.changes.push_back({place.path, fmt::format("{} entries", first.size()),
+                                          fmt::format("{} entries", second.size()), true});
+        }
+        for (auto const& [key, value] : first) {
+            if (auto const other = second.find(key);
+                other != second.end() && other->second != value) {
+                comparison.compare(
+                    {place.path + "[]", place.is_secret}, table.element(),
+                    json_of_entry(table, {key, value}, {}, Secrets::revealed),
+                    json_of_entry(table, {key, other->second}, {}, Secrets::revealed));
+            }
+        }
+    }
+    return comparison.changes;
+}
+
 // -- the check
 
 using Defects = std::vector<Defect>;
@@ -558,7 +592,10 @@ private:
                 is_migrated_between(pair.schema, *pair.other_schema)) {
                 continue;
             }
-            for (ValueChange const& change : pair.compare().changes) {
+            std::vector<ValueChange> changes = pair.compare().changes;
+            std::ranges::move(compare_entries(pair.schema, pair.name, control, outcome),
+                              std::back_inserter(changes));
+            for (ValueChange const& change : changes) {
                 if (change.is_integer) {
                     std::string const text = fmt::format(
                         "after the pending posts, `{}` of {} is {}, whereas {} arrives at {}",

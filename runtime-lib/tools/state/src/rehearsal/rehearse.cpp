@@ -434,7 +434,50 @@ bool is_row_of(Version const& version, Rows::value_type const& row)
     return state.members().empty() || row.second.revision < schema->revision();
 }
 
-Snapshot read_real_store(std::string const& address)
+// Copies both ends of each table, which programs read most, because every step of the rehearsal
+// gets a copy of the whole snapshot. Returns the number of tables that it has not copied whole.
+std::size_t copy_entries(std::string const& address, Snapshot& snapshot)
+{
+    constexpr std::size_t entries_per_end = 1'000;
+    constexpr std::size_t overhead = 128; // the memory of an entry besides its bytes
+    constexpr std::size_t max_bytes = std::size_t{64} << 20;
+    std::optional<OpenStore> store;
+    std::size_t bytes = 0;
+    auto const try_copy_all = [&](detail::EntryQuery const& query) {
+        if (bytes >= max_bytes) {
+            return false;
+        }
+        if (!store) {
+            store.emplace(address, OpenStore::Access::read);
+        }
+        detail::EntryPage page = store->read_entries(query).get();
+        if (page.status != StoreStatus::done) {
+            throw Problem(page.failure.text);
+        }
+        bool has_overlap = false;
+        for (auto& [key, value] : page.entries) {
+            bytes += key.size() + value.size() + overhead;
+            auto& entries = snapshot.tables[query.grain][query.table];
+            has_overlap |= !entries.emplace(std::move(key), std::move(value)).second;
+        }
+        return has_overlap || !page.is_full;
+    };
+    std::size_t incomplete = 0;
+    for (auto const& [key, row] : snapshot.rows) {
+        Layout const state =
+            Layout::decode(detail::layout_in_trailer(row.bytes)).value_or(Layout());
+        for (Member const& field : Type(state).members()) {
+            if (Type(state, field.type).form() == Form::table &&
+                !try_copy_all({key, field.tag, {}, /*is_descending=*/true, entries_per_end}) &&
+                !try_copy_all({key, field.tag, {}, /*is_descending=*/false, entries_per_end})) {
+                ++incomplete;
+            }
+        }
+    }
+    return incomplete;
+}
+
+Snapshot read_real_store(std::string const& address, Report& report)
 {
     auto const [engine, location] = detail::parse_store_address(address);
     if (engine.export_rows == nullptr) {
@@ -447,6 +490,11 @@ Snapshot read_real_store(std::string const& address)
         snapshot.time_ms = std::max(snapshot.time_ms, row.stored_at.millis());
         snapshot.rows.emplace(key, std::move(row));
     });
+    if (std::size_t const incomplete = copy_entries(address, snapshot); incomplete != 0) {
+        report.note("tables", fmt::format("only a part of the entries was rehearsed for {} of the "
+                                          "real store's tables, because of their size",
+                                          incomplete));
+    }
     return snapshot;
 }
 
@@ -487,7 +535,7 @@ public:
     {
         if (!store.empty()) {
             progress_.show("rehearsing the real store");
-            rehearse_store(read_real_store(store));
+            rehearse_store(read_real_store(store, report_));
         }
         std::vector<RehearsedTest> const tests = list_tests();
         rehearse_tests(tests);

@@ -151,6 +151,9 @@ private:
                 rows()[key] = row;
             }
         }
+        for (auto const& [grain, tables] : snapshot.tables) {
+            rows_.tables().live[grain] = tables;
+        }
         for (StoredGrain const& grain : grains_in(snapshot.rows)) {
             StoreRow const& row = grain.row_in(snapshot.rows);
             if (grain.type != nullptr &&
@@ -261,6 +264,7 @@ private:
             tracer_.on_written(key, rows()[key], has_test_ended()) == replay_.stop_at) {
             stopped_ = tracer_;
             result_.snapshot.rows = rows();
+            result_.snapshot.tables = rows_.tables().live;
             result_.snapshot.time_ms = now_ms();
         }
     }

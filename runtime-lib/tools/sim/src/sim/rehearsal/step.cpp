@@ -25,7 +25,7 @@ template <class T, class Visit> void visit_fields(T& of, Visit& visit)
     } else if constexpr (Is<T, RecordedCall>) {
         visit(of.grain, of.key, of.message, of.error, of.reply, of.expires_at_ms);
     } else if constexpr (Is<T, Snapshot>) {
-        visit(of.rows, of.time_ms, of.calls, of.handled_posts, of.test);
+        visit(of.rows, of.time_ms, of.calls, of.handled_posts, of.test, of.tables);
     } else if constexpr (Is<T, Defect>) {
         visit(of.kind, of.place, of.text, of.identity, of.workflow);
     } else if constexpr (Is<T, LoadedGrain>) {

@@ -12,6 +12,8 @@
 
 #include <janus/store.hpp>
 
+#include "store/memory_tables.hpp"
+
 namespace janus::detail::rehearsal {
 
 // -- The outcomes of workflows
@@ -128,6 +130,7 @@ struct Snapshot {
     std::vector<RecordedCall> calls;
     std::set<std::string> handled_posts; ///< The `post_id()` of posts that must not run again.
     std::string test = {}; ///< The test whose settings apply, or empty for a real store.
+    decltype(MemoryTables::live) tables = {};
 };
 
 enum class Step : std::uint8_t {

@@ -266,6 +266,7 @@ private:
         Occasion& occasion = occasions_[name];
         if (random_.one_in(++occasion.count)) {
             occasion.chosen.rows = world_.store().rows();
+            occasion.chosen.tables = world_.store().tables().live;
             occasion.chosen.time_ms = now_ms();
         }
     }

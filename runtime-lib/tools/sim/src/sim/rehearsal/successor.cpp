@@ -195,7 +195,10 @@ public:
     }
 
     bool is_shared() const override { return true; }
-    StoreFeatures features() override { return {.views = this}; }
+    StoreFeatures features() override
+    {
+        return {.views = this, .tables = store_->features().tables};
+    }
     void commit(StoreWrite write, Committed done) override
     {
         std::vector<StoreKey> keys{write.key};
@@ -246,6 +249,7 @@ private:
 Successor::Successor(Snapshot const& snapshot, std::uint64_t seed, Options const& options)
 {
     rows() = snapshot.rows;
+    rows_.tables().live = snapshot.tables;
     // Runs with different seeds start at different times, which reveals values from the clock.
     jump_to(milliseconds(snapshot.time_ms) + seconds(static_cast<std::int64_t>(1 + seed % 8)));
     start(seed, options, {});

@@ -264,6 +264,7 @@ private:
     Snapshot take_snapshot()
     {
         Snapshot taken{rows(), now().millis(), snapshot_.calls, snapshot_.handled_posts};
+        taken.tables = rows_.tables().live;
         std::set<PostNumber> pending;
         for (StoredGrain const& grain : grains_in(rows())) {
             StoredPosts const posts = posts_in(grain.row_in(rows()));
