@@ -58,6 +58,29 @@ editorTest("a dot offers the members of the receiver's type", bank, async (edito
     assert.match(push.detail, /^func push\(self, \w+: String\)$/);
 });
 
+const logs = {
+    [main]: `grain Log do
+    var lines: Table[i64, String]
+    on_activate do
+    lines.clear()
+    end
+end
+`,
+};
+
+editorTest("a table offers its own methods, with their manual", logs, async (editor) => {
+    editor.open(main, logs[main].replace("clear()", ""));
+    const found = (await editor.request("completion", main, "lines.‸")).items;
+    const names = found.map(({ label }) => label);
+    assert.ok(["set", "before", "remove_range"].every((name) => names.includes(name)));
+    assert.ok(!["len", "keys", "cursor", "discard"].some((name) => names.includes(name)));
+    editor.change(main, logs[main]);
+    const hover = await editor.request("hover", main, "lines.cl‸ear");
+    assert.match(hover.contents.value, /Removes all entries, without reading/);
+    const types = (await editor.request("completion", main, "lines: Tab‸le")).items;
+    assert.ok(types.some(({ label }) => label === "Table"));
+});
+
 editorTest("a dot offers the members of types, grains and modules", bank, async (editor) => {
     await offers(editor, "Account.", ["all", "by_city", "count_by_city"], ["by_balance", "get"]);
     await offers(editor, "let m = AccountMsg.", ["Deposit", "Close"]);

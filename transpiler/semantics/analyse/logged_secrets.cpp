@@ -37,8 +37,12 @@ bool names_secret(Expr const& value)
         return names_secret(*as<OptionChain>(value).body);
     case ExprKind::call: { // A loop over `&mut map` calls `keys`.
         auto const& call = as<Call>(value);
+        TypeRef const owner = call.function->owner;
+        bool const returns_entries = owner && is_library_type(owner, {"Table", "TableCursor"}) &&
+                                     call.type->kind != TypeKind::boolean;
         return !call.arguments.empty() &&
-               (is_unwrap(*call.function) || call.arguments[0]->is_matched_in_place) &&
+               (is_unwrap(*call.function) || returns_entries ||
+                call.arguments[0]->is_matched_in_place) &&
                names_secret(*call.arguments[0]);
     }
     case ExprKind::intrinsic: {
@@ -153,6 +157,8 @@ public:
     {
         if (slot->kind == StmtKind::for_) {
             bind_if_secret(as<For>(*slot).pattern, *as<For>(*slot).iterable);
+        } else if (slot->kind == StmtKind::while_ && as<While>(*slot).pattern) {
+            bind_if_secret(as<While>(*slot).pattern, *as<While>(*slot).condition);
         }
         for_each_child(*slot, *this);
         if (slot->kind != StmtKind::let) {

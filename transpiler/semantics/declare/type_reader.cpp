@@ -159,7 +159,8 @@ TypeRef TypeReader::table(ast::NamedType const& type, std::vector<TypeRef> argum
     environment_.report(
         diagnostic(Code::S3030, type.span,
                    "a `Table` can only be a field of a grain, or a parameter of a function")
-            .note("its entries stay in the store, so it cannot be copied, sent or nested")
+            .note("its entries stay in the store, so it cannot be copied, sent, nested or passed "
+                  "to a closure or a nested function")
             .suggest("write `SortedMap[K, V]` for a value, `[(K, V)]` for a page of entries, or "
                      "one table with the key `(A, B)` for a table of tables"));
     return environment_.error_type();

@@ -201,7 +201,8 @@ private:
                 !(call.node && call.node->kind == ExprKind::intrinsic)) {
                 call.callee = std::get<Function const*>(named->target);
             }
-            call.waits = (call.callee && call.callee->suspends) || (call.node && waits(*call.node));
+            call.waits = (call.callee && call.callee->suspends && !call.callee->only_reads) ||
+                         (call.node && lets_others_run(*call.node));
             // The cursor of an unfinished call may be after the blanks that follow it.
             if (!call.arguments.empty() && call.arguments.back().end == call.span.end) {
                 call.span.end = skip(call.span.end, " \t");

@@ -88,6 +88,13 @@ std::span<Expr* const> arguments_of(Expr const& call)
     return call.kind == ExprKind::call_value ? as<CallValue>(call).arguments : NodeList<Expr*>();
 }
 
+/// A table is passed by reference even to a parameter that can only read it.
+static bool may_change_argument(Function const& function, std::size_t at)
+{
+    return borrows(function, at) &&
+           (function.parameters[at]->mutable_ || !is_table(function.parameters[at]->type));
+}
+
 std::vector<Expr*> changed_arguments(Expr const& call)
 {
     std::vector<Expr*> changed;
@@ -96,7 +103,7 @@ std::vector<Expr*> changed_arguments(Expr const& call)
         TypeKind const type = arguments[at]->type->kind;
         bool const is_changed = call.kind == ExprKind::call_value
                                     ? borrows(as<CallValue>(call).callee->type, at)
-                                    : borrows(*as<Call>(call).function, at) ||
+                                    : may_change_argument(*as<Call>(call).function, at) ||
                                           (at == 0 && as<Call>(call).function->mutates_self &&
                                            type != TypeKind::slice && type != TypeKind::dyn);
         if (is_changed) {

@@ -39,6 +39,12 @@ TEST_CASE("sizes and positions that make no sense panic", "[values][list]")
     CHECK(panic_of([&] { list.truncate(-1); }).starts_with("P001"));
     CHECK(panic_of([&] { janus::String("a").splitn(-1, ","); }).starts_with("P001"));
     CHECK(list == Numbers{1, 2});
+
+    janus::SortedMap<std::int64_t, bool> map{{1, true}};
+    CHECK(panic_of([&] { map.after(0, -1); }).starts_with("P001"));
+    CHECK(panic_of([&] { map.before(2, -1); }).starts_with("P001"));
+    CHECK(panic_of([&] { map.remove_range(0, 2, -1); }).starts_with("P001"));
+    CHECK(map.len() == 1);
 }
 
 TEST_CASE("a function that changes the length panics in retain and sort_by", "[values][list]")

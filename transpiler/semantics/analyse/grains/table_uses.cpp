@@ -72,8 +72,7 @@ bool runs_in_call(Call const& call, std::size_t at)
 {
     Function const& callee = *call.function;
     if (callee.role == LibraryRole::step) {
-        Function const* const given = named_function(*without_conversions(call.arguments[at]));
-        return given && !given->is_step_effect;
+        return true; // S7006 keeps the fields of a workflow from the closure of `step.run`.
     }
     if (is_native(callee)) {
         return is_borrowed(call, at) && callee.declared_effects.empty();
@@ -93,8 +92,6 @@ public:
     {
         if (node.kind == ExprKind::call) {
             check_call(as<Call>(node));
-        } else if (node.kind == ExprKind::closure) {
-            refuse_parameters(as<Closure>(node).function->parameters, "a closure", diagnostics_);
         }
         if (allowed_.contains(&node)) {
             return;
@@ -164,7 +161,7 @@ private:
         // The suspension analysis has reported a function that reads and has a plain type.
         bool const is_reported = function.only_reads && !value.type->flag;
         if (Expr const* const table = is_reported ? nullptr : find_table(value, seen)) {
-            bool const is_task = function.task_body || function.is_step_effect;
+            bool const is_task = function.task_body;
             diagnostics_.add(
                 diagnostic(Code::S3031, table->span, "{} cannot use a table",
                            is_task ? "a task" : "a function that may run later")
@@ -230,8 +227,6 @@ void check_tables(Program& program, Owner owner, Diagnostics& diagnostics)
     } else if (Supervisor const* const supervisor = owner_as<Supervisor>(owner)) {
         refuse_parameters(supervisor->parameters, "a supervisor", diagnostics);
     } else if (around) {
-        refuse_parameters(around->parameters, around->grain ? "the key of a grain" : "an actor",
-                          diagnostics);
         for (Field const& field : around->state) {
             if (is_table(field.type)) {
                 check_field(*around, field, diagnostics);

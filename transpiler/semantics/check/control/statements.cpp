@@ -317,8 +317,12 @@ Expr* Statements::assignment_target(ast::Expr const* syntax, Role role)
 /// Reports a target that cannot be assigned to.
 bool Statements::is_writable(Expr* target)
 {
-    if (parts_.stored_tables.refuse_change(*target) ||
-        !parts_.places.check_assignable(target, target->span)) {
+    if (is_table(resolve(target->type))) {
+        report(diagnostic(Code::S3030, target->span, "a table cannot be assigned to")
+                   .suggest("empty it with `clear()`, and add entries with `set(key, value)`"));
+        return false;
+    }
+    if (!parts_.places.check_assignable(target, target->span)) {
         return false;
     }
     if (target->kind == ExprKind::index) {

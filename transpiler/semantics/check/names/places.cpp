@@ -45,7 +45,7 @@ bool Places::is_behind_view(Expr const& place) const
 
 void Places::require_place(Expr* receiver, ast::Name method, Span span)
 {
-    if (is_behind_view(*receiver)) {
+    if (is_behind_view(*receiver) || parts_.stored_tables.refuse_change(*receiver)) {
         return;
     }
     bool through_list = false;
@@ -99,7 +99,7 @@ void Places::record_receiver_use(Function const& method, Expr* receiver)
 
 bool Places::check_assignable(Expr* target, Span span)
 {
-    if (is_error(target)) {
+    if (is_error(target) || parts_.stored_tables.refuse_change(*target)) {
         return false;
     }
     bool through_list = false;

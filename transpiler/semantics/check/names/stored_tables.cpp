@@ -13,6 +13,13 @@ static Call const* as_table_call(Expr const& node, std::string_view name)
     return callee && is_table(callee->owner) && callee->name == name ? &as<Call>(node) : nullptr;
 }
 
+static Diagnostic change_in_place(Span span)
+{
+    return diagnostic(Code::S3030, span, "an entry of a table cannot be changed in place")
+        .suggest("write `var value := table[key]`, change `value`, and store it with "
+                 "`table[key] = value`");
+}
+
 Expr* StoredTables::entry(Expr* table, ast::Expr const* key, Span span)
 {
     auto const types = resolve(table->type)->arguments;
@@ -39,18 +46,11 @@ Expr* StoredTables::assignment(Expr& target, ast::Assign const& syntax)
 
 bool StoredTables::refuse_change(Expr const& target)
 {
-    if (is_table(resolve(target.type))) {
-        report(diagnostic(Code::S3030, target.span, "a table cannot be assigned to")
-                   .suggest("empty it with `clear()`, and add entries with `set(key, value)`"));
-        return true;
+    bool const is_in_entry = as_table_call(variable_of(target), "get") != nullptr;
+    if (is_in_entry) {
+        report(change_in_place(target.span));
     }
-    if (!as_table_call(variable_of(target), "get")) {
-        return false;
-    }
-    report(diagnostic(Code::S3030, target.span, "an entry of a table cannot be changed in place")
-               .suggest("write `var value = table[key]`, change `value`, and store it with "
-                        "`table[key] = value`"));
-    return true;
+    return is_in_entry;
 }
 
 void StoredTables::drop_result(Expr& value)
@@ -89,9 +89,7 @@ Expr* StoredTables::loop_source(Expr* source, ast::For const& syntax)
         return source;
     }
     if (std::exchange(source->is_matched_in_place, false)) {
-        return fail(
-            diagnostic(Code::S3030, source->span, "an entry of a table cannot be changed in place")
-                .suggest("remove `&mut`, and store each new value with `set(key, value)`"));
+        return fail(change_in_place(source->span));
     }
     Function& cursor = *environment_.builtins.table_cursor;
     return call_builtin(cursor, {source},

@@ -16,8 +16,7 @@ public:
     Expr* entry(Expr* table, ast::Expr const* key, Span span);
     /// Checks `table[key] = value`. Returns null if `target` is not an entry of a table.
     Expr* assignment(Expr& target, ast::Assign const& syntax);
-    /// Reports and returns true if the target is a table, or a part of a copy of one of its
-    /// entries.
+    /// Reports and returns true if the target is in a copy of a table's entry.
     bool refuse_change(Expr const& target);
     /// Keeps a table's `remove` from reading the entry. The program must not use `value`.
     void drop_result(Expr& value);

@@ -379,6 +379,9 @@ Candidates names_in_scope(Cursor const& at, std::string_view query)
         }
     }
     if (ModuleScope const* const own = visible.region.names) {
+        if (!own->find("Table")) {
+            candidates.push_back(candidate_for(at.program.environment()->builtins.table));
+        }
         for (ModuleScope const* const scope : visible_scopes(*own)) {
             add_declared_names(*scope, *own, query, candidates);
             for (auto const& [name, symbol] : scope->selected) {
