@@ -30,12 +30,12 @@ run_seeds() { # PROGRAM SEEDS [OPTION...]
 command_sim() {
     local preset=clang seeds=1000 arguments=() options=() workload=()
     ! choose_build "${1:-}" || shift
-    if [[ ! "${1:-}" =~ ^(supervision|cluster|grains|transactions|callers|membership)$ ]]; then
+    if [[ ! "${1:-}" =~ ^(supervision|cluster|grains|transactions|tables|callers|membership)$ ]]; then
         help_for sim >&2
         exit 2
     fi
     local target="sim_$1"
-    [[ "$1" != transactions ]] || target=sim_grains workload=(--transactions)
+    [[ ! "$1" =~ ^(transactions|tables)$ ]] || target=sim_grains workload=("--$1")
     [[ "$1" != membership ]] || seeds=1 # one seed takes minutes
     shift
     while (($# > 0)); do
@@ -119,7 +119,7 @@ command_faults() {
     ! choose_build "${1:-}" || shift
     packages+=(python3 postgresql pgbouncer "${fault_lab_packages[@]}")
     set_up_for "$preset"
-    build "$preset" janus_installed faults_service faults_transactions
+    build "$preset" janus_installed faults_{service,tables,transactions}
     as_root env SEED="${SEED:-1}" python3 -B "$root/tests/system/faults/faults.py" \
         --programs "$root/build/$preset/bin" "$@"
 }

@@ -9,6 +9,7 @@
 #include "api/instrumentation.hpp"
 #include "commit/grain_bugs.hpp"
 #include "seams/processes.hpp"
+#include "tables/workload.hpp"
 #include "transactions/workload.hpp"
 #include "workflows/workflows.hpp"
 #include "workload.hpp"
@@ -16,12 +17,13 @@
 namespace {
 
 constexpr char const* usage =
-    R"(usage: sim_grains [--pairs | --browsers | --transactions] [--bugs]
+    R"(usage: sim_grains [--pairs | --browsers | --transactions | --tables] [--bugs]
                   [--first SEED] [--seeds N] [--seed SEED]
   --pairs   only take each pair of parts through each event, without other features or faults
   --bugs    plant each bug of turns and workflows, and fail unless one of the seeds finds it
   --browsers  give every seed browsers; with --bugs, plant the bugs of calls and views
   --transactions  run the workload of transactions instead; with --bugs, plant their bugs
+  --tables  run the workload of tables instead; with --bugs, plant their bugs
   --first   the first seed (default: 1)
   --seeds   the number of seeds (default: one for each pair and event)
   --seed    run only this seed, and show its events
@@ -34,6 +36,7 @@ struct Arguments {
     bool plants_bugs = false;
     bool has_browsers = false;
     bool has_transactions = false;
+    bool has_tables = false;
     bool is_verbose = false;
 };
 
@@ -44,6 +47,10 @@ std::optional<Arguments> parse(std::span<char*> words)
         std::string_view const option = words[i];
         if (option == "--browsers" || option == "--transactions") {
             (option == "--browsers" ? parsed.has_browsers : parsed.has_transactions) = true;
+            continue;
+        }
+        if (option == "--tables") {
+            parsed.has_tables = true;
             continue;
         }
         if (option == "--pairs" || option == "--bugs") {
@@ -153,6 +160,14 @@ int main(int argc, char** argv)
     }
     if (arguments->has_transactions) {
         using namespace transaction_workload;
+        bool const has_passed =
+            arguments->plants_bugs
+                ? find_planted_bugs(arguments->first, arguments->seeds)
+                : check_seeds(arguments->first, arguments->seeds, arguments->is_verbose);
+        return has_passed ? 0 : 1;
+    }
+    if (arguments->has_tables) {
+        using namespace table_workload;
         bool const has_passed =
             arguments->plants_bugs
                 ? find_planted_bugs(arguments->first, arguments->seeds)

@@ -1,14 +1,12 @@
 #include "workload.hpp"
 
-#include <sstream>
-
 #include <fmt/format.h>
 
+#include "../seed_runs.hpp"
 #include "account.hpp"
 #include "commit/grain_bugs.hpp"
 #include "roles/cluster_member.hpp"
 #include "scripts.hpp"
-#include "seams/processes.hpp"
 #include "sim/world.hpp"
 #include "transactions/transaction_bugs.hpp"
 
@@ -35,7 +33,6 @@ public:
           world_(plan.seed, settings(), *this, *this, events_, ledger_.clock)
     {}
 
-    // Returns the violation or an empty line, and then a line for each count.
     std::string run()
     {
         // A script takes some seconds, which the limit also allows once it has doubled a few times.
@@ -64,11 +61,7 @@ public:
         }
         has_failed();
         ledger_.counts["races for a name"] = static_cast<int>(world_.store().refused_duplicates);
-        std::string report = ledger_.violation + "\n";
-        for (auto const& [situation, count] : ledger_.counts) {
-            report += fmt::format("{} {}\n", count, situation);
-        }
-        return report;
+        return seed_runs::report_of(ledger_.violation, ledger_.counts);
     }
 
 private:
@@ -471,53 +464,44 @@ private:
 
 // -- the seeds
 
-// Returns the violation or an empty string, and adds the counts of the run to `counts`.
-std::string run_seed(Plan const& plan, bool is_verbose, std::map<std::string, int>& counts)
+std::string run_seed(Plan const& plan, bool is_verbose, seed_runs::Counts& counts)
 {
-    std::fflush(stdout);
-    janus::detail::ForkedResult const result = janus::detail::run_forked(
-        [&] { return (new Workload(plan, is_verbose))->run(); }, janus::minutes(1));
-    if (!result.value) {
-        return result.abnormal_end;
+    if (is_verbose) {
+        fmt::print("{}\n", plan.to_text());
     }
-    std::istringstream lines(*result.value);
-    std::string violation;
-    std::getline(lines, violation);
-    int count = 0;
-    for (std::string situation; lines >> count >> std::ws && std::getline(lines, situation);) {
-        counts[situation] += count;
-    }
-    return violation;
+    return seed_runs::run([&] { return (new Workload(plan, is_verbose))->run(); }, counts);
 }
 
 // So many seeds meet each of these situations several times.
-constexpr std::uint64_t seeds_for_rare_situations = 200;
-constexpr std::array rare_situations{"transactions across versions", "purged rows",
-                                     "synchronous failovers", "asynchronous failovers"};
-constexpr std::uint64_t seeds_for_common_situations = 24;
-constexpr std::array common_situations{"transactions by ask",
-                                       "transactions by key",
-                                       "transactions by post",
-                                       "transactions by step",
-                                       "nested enlists",
-                                       "commits of busy initiators",
-                                       "repetitions",
-                                       "settlements",
-                                       "posts of transactions",
-                                       "sends of transactions",
-                                       "reminders of transactions",
-                                       "returned posts",
-                                       "guests with change logs",
-                                       "guests without rows",
-                                       "erasures",
-                                       "renames",
-                                       "races for a name",
-                                       "migrations",
-                                       "reads",
-                                       "Refused",
-                                       "Deadlock",
-                                       "ActorCrashed",
-                                       "UniqueViolation"};
+constexpr std::uint64_t few_seeds = 24;
+constexpr std::uint64_t many_seeds = 200;
+constexpr seed_runs::Situation situations[] = {{"transactions by ask", few_seeds},
+                                               {"transactions by key", few_seeds},
+                                               {"transactions by post", few_seeds},
+                                               {"transactions by step", few_seeds},
+                                               {"nested enlists", few_seeds},
+                                               {"commits of busy initiators", few_seeds},
+                                               {"repetitions", few_seeds},
+                                               {"settlements", few_seeds},
+                                               {"posts of transactions", few_seeds},
+                                               {"sends of transactions", few_seeds},
+                                               {"reminders of transactions", few_seeds},
+                                               {"returned posts", few_seeds},
+                                               {"guests with change logs", few_seeds},
+                                               {"guests without rows", few_seeds},
+                                               {"erasures", few_seeds},
+                                               {"renames", few_seeds},
+                                               {"races for a name", few_seeds},
+                                               {"migrations", few_seeds},
+                                               {"reads", few_seeds},
+                                               {"Refused", few_seeds},
+                                               {"Deadlock", few_seeds},
+                                               {"ActorCrashed", few_seeds},
+                                               {"UniqueViolation", few_seeds},
+                                               {"transactions across versions", many_seeds},
+                                               {"purged rows", many_seeds},
+                                               {"synchronous failovers", many_seeds},
+                                               {"asynchronous failovers", many_seeds}};
 
 struct KnownBug {
     PlantedBug bug;
@@ -563,7 +547,7 @@ constexpr KnownBug known_bugs[] = {
 
 bool reveals(std::uint64_t seed, PlantedBug bug)
 {
-    std::map<std::string, int> counts;
+    seed_runs::Counts counts;
     Plan plan(seed);
     plan.faults.planted = bug;
     std::string const violation = run_seed(plan, false, counts);
@@ -578,35 +562,10 @@ bool reveals(std::uint64_t seed, PlantedBug bug)
 
 bool check_seeds(std::uint64_t first, std::uint64_t count, bool is_verbose)
 {
-    std::map<std::string, int> counts;
-    int failed = 0;
-    for (std::uint64_t seed = first; seed < first + count; ++seed) {
-        Plan const plan(seed);
-        if (is_verbose) {
-            fmt::print("{}\n", plan.to_text());
-        }
-        if (std::string const violation = run_seed(plan, is_verbose, counts); !violation.empty()) {
-            fmt::print("seed {}: {}\n", seed, violation);
-            ++failed;
-        }
-    }
-    for (auto const& [situation, times] : counts) {
-        fmt::print("{:9} {}\n", times, situation);
-    }
-    fmt::print("{} seeds from {}, {} failed\n", count, first, failed);
-    auto const require = [&](char const* situation, std::uint64_t min_seeds) {
-        if (count >= min_seeds && counts[situation] == 0) {
-            fmt::print("no seed has had any {}\n", situation);
-            ++failed;
-        }
-    };
-    for (char const* const situation : common_situations) {
-        require(situation, seeds_for_common_situations);
-    }
-    for (char const* const situation : rare_situations) {
-        require(situation, seeds_for_rare_situations);
-    }
-    return failed == 0;
+    return seed_runs::check_seeds(first, count, situations,
+                                  [=](std::uint64_t seed, seed_runs::Counts& counts) {
+                                      return run_seed(Plan(seed), is_verbose, counts);
+                                  });
 }
 
 bool find_planted_bugs(std::uint64_t first, std::uint64_t count)

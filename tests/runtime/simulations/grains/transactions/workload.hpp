@@ -1,13 +1,11 @@
 #pragma once
-// The simulation of transactions; see docs/internals/simulator.md. Each seed runs in its own
-// process, so that a failed assertion ends only that seed.
+// The simulation of transactions; see docs/internals/simulator.md.
 
 #include <cstdint>
 
 namespace transaction_workload {
 
-/// Prints each violation and what the seeds have covered. Returns false if there is a violation, or
-/// if enough seeds have never met one of the situations that the workload is meant to produce.
+/// Works like `seed_runs::check_seeds`.
 bool check_seeds(std::uint64_t first, std::uint64_t count, bool is_verbose);
 
 /// Plants each bug of transactions, and returns whether one of the seeds finds it. The seed that is

@@ -313,6 +313,7 @@ public:
     MemoryTables& tables() { return primary_.rows.tables(); }
     /// Returns the rows that the last asynchronous failover has left to the isolated nodes.
     std::map<StoreKey, StoreRow>& rows_of_former_primary() { return old_primary_.rows.all(); }
+    MemoryTables& tables_of_former_primary() { return old_primary_.rows.tables(); }
     MembershipView const& membership() const noexcept { return primary_.table.membership; }
     ModelShards& shards() noexcept { return shards_; }
     ModelLocks& locks() noexcept { return locks_; }
