@@ -52,7 +52,8 @@ constexpr char const* lock_rows_sql = R"(
 constexpr char const* retire_tables_sql = R"(
     UPDATE janus_tables t SET type = '', key = '', tag = t.id FROM {tables}
     WHERE t.type = ANY (ARRAY[w.type]) AND t.key = w.key AND t.tag = coalesce(w.tag, t.tag)
-        /*+AND t.bucket = ? AND length(w.key) * 0 = 0*/ AND coalesce({is_written}, w.etag IS NULL))";
+        /*+AND t.bucket = ? AND length(w.key) * 0 = 0*/
+        AND coalesce({is_written}, w.etag IS NULL))";
 
 // The ids are random, because logical replication and the shards of Citus do not share a sequence.
 // If one is taken, the primary key refuses the batch, and its repetition draws another.
@@ -91,7 +92,8 @@ std::string read_entries_sql(std::string_view direction)
 }
 
 // `spared` is the first entry beyond the limit, towards which a large value counts once for each of
-// its chunks. The next call begins there, and so does not pass the dead rows again.
+// its chunks. The next call begins there, and so does not pass the dead rows again. The command's
+// tag counts the entries, which costs half as much as RETURNING.
 constexpr char const* purge_entries_sql = R"(
     WITH retired AS (
         SELECT id, key AS low FROM janus_tables WHERE type = '' /*+AND bucket = ?*/
@@ -101,27 +103,27 @@ constexpr char const* purge_entries_sql = R"(
             SELECT r.id, r.low, e.key, weight, sum(weight) OVER (ROWS UNBOUNDED PRECEDING) AS total
             FROM retired r, LATERAL (
                 SELECT key, 1 + length(value) / 2000 AS weight FROM janus_entries
-                WHERE id = r.id AND key >= r.low /*+AND bucket = ?*/ ORDER BY key OFFSET 0) e) weighed
+                WHERE id = r.id AND key >= r.low /*+AND bucket = ?*/ ORDER BY key OFFSET 0) e) sums
         WHERE total - weight >= $1::int8 LIMIT 1),
     ranges AS (
         SELECT r.id, r.low, CASE WHEN r.id = s.id THEN s.key END AS high
         FROM retired r LEFT JOIN spared s ON true
         WHERE s.id IS NULL OR (r.low, r.id) <= (s.low, s.id)),
-    deleted AS (
-        DELETE FROM janus_entries e USING ranges r
-        WHERE e.id = ANY (ARRAY[r.id]) AND e.key >= r.low AND e.key < coalesce(r.high, $3)
-            /*+AND e.bucket = ?*/ RETURNING 1),
     advanced AS (
         UPDATE janus_tables t SET key = s.key FROM spared s
         WHERE t.id = ANY (ARRAY[s.id]) /*+AND t.bucket = ?*/),
     forgotten AS (
         DELETE FROM janus_tables t USING ranges r
         WHERE t.id = ANY (ARRAY[r.id]) AND r.high IS NULL /*+AND t.bucket = ?*/)
-    SELECT (SELECT count(*) FROM deleted),
-        EXISTS (SELECT FROM spared) OR (SELECT count(*) FROM retired) = $2)";
+    DELETE FROM janus_entries e USING ranges r
+    WHERE e.id = ANY (ARRAY[r.id]) AND e.key >= r.low AND e.key < coalesce(r.high, $3)
+        /*+AND e.bucket = ?*/)";
 
 // One purge locks this many retired tables at most.
 constexpr std::uint64_t max_purged_tables = 256;
+
+constexpr std::string_view find_retired_sql =
+    "SELECT FROM janus_tables WHERE type = '' /*+AND bucket = ?*/ ORDER BY key, tag LIMIT 1";
 
 } // namespace
 
@@ -269,12 +271,20 @@ void EntryStatements::queue_call(Request& request)
                   }
               });
     } else if (has_sql_tables_) {
-        queue("purge_entries", purge_entries_sql,
-              {request.limit, std::min(request.limit, max_purged_tables), KeyRange().high},
-              [&call](Pipeline::Rows const& found) {
-                  call.purged = {StoreStatus::done, found.number(0), found.number(1) != 0};
-              });
+        queue_purge(request.limit, call.purged);
     }
+}
+
+// The tables that another process is purging do not count as further work.
+void EntryStatements::queue_purge(std::uint64_t limit, EntryPurge& result)
+{
+    queue("purge_entries", purge_entries_sql,
+          {limit, std::min(limit, max_purged_tables), KeyRange().high},
+          [&result](Pipeline::Rows const& deleted) {
+              result.deleted = static_cast<std::size_t>(deleted.changed_count());
+          });
+    queue("find_unlocked", fmt::format("{} /*-FOR UPDATE SKIP LOCKED*/", find_retired_sql), {},
+          [&result](Pipeline::Rows const& found) { result.has_more = found.count() != 0; });
 }
 
 void EntryStatements::queue_read(Request& request)
@@ -327,12 +337,9 @@ void EntryStatements::queue_check(Request& request)
 void EntryStatements::queue_search_for_retired(BatchingStore::PurgeCall& call)
 {
     if (has_sql_tables_) {
-        queue("find_retired", R"(
-            SELECT FROM janus_tables WHERE type = '' /*+AND bucket = ?*/
-            ORDER BY key, tag LIMIT 1)",
-              {}, [&call](Pipeline::Rows const& found) {
-                  call.has_retired_tables = found.count() != 0;
-              });
+        queue("find_retired", find_retired_sql, {}, [&call](Pipeline::Rows const& found) {
+            call.has_retired_tables = found.count() != 0;
+        });
     }
 }
 

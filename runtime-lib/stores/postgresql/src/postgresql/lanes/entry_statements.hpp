@@ -45,6 +45,7 @@ private:
                std::initializer_list<Pipeline::Value> values, ResultHandler take = {});
     void queue_entries(EntryArrays& entries);
     void queue_read(Request& request);
+    void queue_purge(std::uint64_t limit, EntryPurge& result);
     void queue_check(Request& request);
 
     Pipeline& server_;
