@@ -2,7 +2,9 @@
 // of its steps declares how many rows it needs. The database reports what it has really read.
 // A new operation of the store needs a step here; see docs/internals/store-engines.md.
 
+#include "entry_calls.hpp"
 #include "observed_engines.hpp"
+#include "postgresql/postgresql_store.hpp"
 #include "source_statements.hpp"
 #include "store/purging.hpp"
 #include "store/runtime_rows.hpp"
@@ -133,6 +135,7 @@ public:
     // Adds rows of each type. A quarter of them are erased, and a quarter are only claimed.
     void fill(std::size_t count)
     {
+        largest_fill_ = count;
         Keys keys;
         for (std::string_view const type : grain_types) {
             for (std::size_t i = 0; i < count; ++i) {
@@ -150,7 +153,12 @@ public:
             write.purge_at = RowTime(number % 4 == 1 ? first_purge + number : 0);
             write.columns = columns_of(write.key, number);
         };
-        write(keys, describe);
+        write(keys, [&](StoreWrite& change) {
+            describe(change);
+            if (number_of(change.key) % 4 == 1) {
+                entry_calls::add_changes(change, {{1, entry_calls::numbered_entries(2, "value")}});
+            }
+        });
         std::erase_if(keys, [&](StoreKey const& key) { return number_of(key) % 4 != 0; });
         write(keys, [&](StoreWrite& change) {
             describe(change);
@@ -165,6 +173,7 @@ public:
         use_rows(new_keys(indexed.type, group_size));
         use_rows(new_keys(grain_types.back(), 1, long_key_size));
         use_rows(new_keys(schema_type, 1));
+        use_large_table();
         create_with_claims();
         notice_deletion();
         wait_for_locked_row();
@@ -184,6 +193,16 @@ public:
             step("export", grain_types.size() * rows_per_type, [&] {
                 engine->export_rows(protocol_.engine.address(), [](auto const&, auto) {});
             });
+        }
+    }
+
+    void read_from_snapshot()
+    {
+        auto const reader = parse_store_address(protocol_.engine.address())
+                                .engine.open_for_reading(protocol_.engine.address());
+        if (store_->shard_count() == 1) {
+            step("begin a snapshot", 1,
+                 [&] { reader->features().diagnosis->read_from_snapshot(); });
         }
     }
 
@@ -361,8 +380,42 @@ private:
             claim(keys, dead_owner);
             load(keys);
         });
+        if (keys[0].type != schema_type) {
+            each_write("change tables", [](StoreWrite& w) {
+                entry_calls::add_changes(w, {{1, {true, {{"a", "value"}, {"b", std::nullopt}}}}});
+            });
+        }
+        each("read entries", [&] {
+            entry_calls::read_entries(*store_, {keys[0], 1});
+            entry_calls::list_tables(*store_, keys[0]);
+        });
         each_write("erase", [](StoreWrite& w) { w.erase = true; });
         each("remove", [&] { edit(*store_, keys, RowEdit::Kind::remove); });
+    }
+
+    // The table is as large as the store's other tables, so it exists only once they have grown.
+    void use_large_table()
+    {
+        Keys const keys = new_keys(grain_types.back(), 1);
+        auto const change = [&](TableChange const& table) {
+            write(keys, [&](StoreWrite& w) { entry_calls::add_changes(w, {{1, table}}); });
+        };
+        entry_calls::purge_all_entries(*store_, rows_per_type);
+        load(keys);
+        change(entry_calls::numbered_entries(largest_fill_, std::string(filler_key_size, 'v')));
+        step("change a large table", 1,
+             [&] { change({false, {{"000300", "value"}, {"000301", std::nullopt}}}); });
+        for (KeyRange const& range : {KeyRange{}, {"000100", "000500"}}) {
+            for (bool const is_descending : {false, true}) {
+                step("read a page of entries", page_size, [&] {
+                    entry_calls::read_entries(*store_,
+                                              {keys[0], 1, range, is_descending, page_size});
+                });
+            }
+        }
+        step("retire a large table", 1, [&] { change({true}); });
+        entry_calls::purge_entries(*store_, middle);
+        step("purge entries", page_size, [&] { entry_calls::purge_entries(*store_, page_size); });
     }
 
     void create_with_claims()
@@ -553,6 +606,7 @@ private:
     }
 
     Protocol& protocol_;
+    std::size_t largest_fill_ = rows_per_type;
     std::map<StoreKey, janus::StoreRow> rows_;
     postgresql_clients::AwaitedLog log_;
     std::unique_ptr<Store> store_;
@@ -591,6 +645,7 @@ void run_all_histories(Protocol& protocol, std::string_view layout, Plans plans)
         Workload late(protocol);
         late.run(protocol.situation);
         late.export_rows();
+        late.read_from_snapshot();
         if (is_analysed) {
             protocol.engine.analyse();
             late.run(fmt::format("on full {} that are analysed", layout));
@@ -659,6 +714,8 @@ TEST_CASE("no statement reads more rows than it needs, on PostgreSQL", "[store][
     observed_engines::Postgresql engine;
     Protocol protocol{engine};
     run_all_histories(protocol, "plain tables", Plans::kept);
+    engine.drop_entry_tables();
+    entry_calls::read_entries(*open_postgresql_for_reading(engine.address()), {});
     engine.empty_tables();
     janus::open_store(engine.address(), "test");
     engine.use_buckets();

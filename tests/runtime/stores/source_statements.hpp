@@ -74,7 +74,8 @@ inline bool is_among(std::set<std::string> const& outlines, std::string const& s
 /// Returns whether a statement, or a part of it, can read a table that grows with the grains.
 inline bool uses_row_table(std::string const& sql)
 {
-    static std::regex const use("(FROM|INTO|JOIN|UPDATE) (janus_)?(grains|changes|pieces|claims)");
+    static std::regex const use("(FROM|INTO|JOIN|UPDATE|UPDATE OR FAIL) "
+                                "((janus_)?(grains|changes|pieces|claims)|janus_(tables|entries))");
     return !sql.ends_with("WHERE false") && std::regex_search(sql, use);
 }
 
