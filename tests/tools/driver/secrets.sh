@@ -39,6 +39,7 @@ end
 
 grain Vault(area: String, @secret token: String) implements VaultMsg do
     @secret var master: String := ""
+    @secret var words: HashMap[String, String]
     var login: Login
     var proofs: [Proof]
     var itself: ?GrainRef[VaultMsg] := null
@@ -57,6 +58,8 @@ grain Vault(area: String, @secret token: String) implements VaultMsg do
             let (name, pass) = (given.user, given.password)
             for each in [word] do log.info("bound {name} {pass} {each}") end
             match (area, word) do | (_, matched) => log.info("matched {matched}") end
+            words.set(area, word)
+            log.info("looked up", one: words.get(area), all: words.values(), count: words.len)
             fills.increment([area, word])
         end
         | Link { to } => itself = to
@@ -122,7 +125,7 @@ expect_masked 'filled <secret> in north' 'key=<secret> copy=<secret>' 'pin <secr
     'key not found: <secret>' 'assertion failed: login.password == login.user' \
     'right: Login { user: "bob", password: <secret>, pin: <secret> }' \
     'expected a string, found <secret>' 'list=<secret> pair=<secret> either=<secret>' \
-    'masked labels: 1.0'
+    'one=<secret> all=<secret> count=1' 'masked labels: 1.0'
 [ "$(grep -c '^crash: ' error)" = 7 ] || fail "$called does not report seven crashes"
 run test vault.jan --sim --seed 1 --filter reports
 expect_code 1

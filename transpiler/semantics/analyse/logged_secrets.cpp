@@ -38,8 +38,10 @@ bool names_secret(Expr const& value)
     case ExprKind::call: { // A loop over `&mut map` calls `keys`.
         auto const& call = as<Call>(value);
         TypeRef const owner = call.function->owner;
-        bool const returns_entries = owner && is_library_type(owner, {"Table", "TableCursor"}) &&
-                                     call.type->kind != TypeKind::boolean;
+        // Anything but a length or a test may be made of the elements.
+        bool const returns_entries =
+            call.type->kind != TypeKind::boolean && call.function->name != "len" && owner &&
+            (is_map(owner) || is_library_type(owner, {"List", "Deque", "Table", "TableCursor"}));
         return !call.arguments.empty() &&
                (is_unwrap(*call.function) || returns_entries ||
                 call.arguments[0]->is_matched_in_place) &&
