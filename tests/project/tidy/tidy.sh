@@ -216,6 +216,7 @@ actor: registry spawn
 task: await_callback cancel_token channel context nursery select
 store: grain_view store
 grain: grain grain_ref keyed_ask query workflow
+tables: table
 sql: sql
 group: group
 supervision: os_process supervisor
