@@ -41,7 +41,9 @@ add_test(NAME "${pairs}" COMMAND sim_grains --pairs)
 add_test(NAME "${mixed}" COMMAND sim_grains --seeds 36)
 set(transactions "${JANUS_TEST_PREFIX}simulations/transactions are serialisable")
 add_test(NAME "${transactions}" COMMAND sim_grains --transactions --seeds 26)
-set_tests_properties("${pairs}" "${mixed}" "${transactions}"
+set(tables "${JANUS_TEST_PREFIX}simulations/tables equal sorted maps")
+add_test(NAME "${tables}" COMMAND sim_grains --tables --seeds 40)
+set_tests_properties("${pairs}" "${mixed}" "${transactions}" "${tables}"
   PROPERTIES LABELS simulations TIMEOUT 300)
 if(JANUS_PLANTED_BUGS)
   set(bugs "${JANUS_TEST_PREFIX}simulations/the planted bugs of workflows are found")
@@ -50,7 +52,9 @@ if(JANUS_PLANTED_BUGS)
   add_test(NAME "${api_bugs}" COMMAND sim_grains --bugs --browsers --seeds 2000)
   set(transaction_bugs "${JANUS_TEST_PREFIX}simulations/the planted bugs of transactions are found")
   add_test(NAME "${transaction_bugs}" COMMAND sim_grains --bugs --transactions --seeds 2000)
-  set_tests_properties("${bugs}" "${api_bugs}" "${transaction_bugs}"
+  set(table_bugs "${JANUS_TEST_PREFIX}simulations/the planted bugs of tables are found")
+  add_test(NAME "${table_bugs}" COMMAND sim_grains --bugs --tables --seeds 2000)
+  set_tests_properties("${bugs}" "${api_bugs}" "${transaction_bugs}" "${table_bugs}"
     PROPERTIES LABELS simulations TIMEOUT 300)
 endif()
 

@@ -96,6 +96,12 @@ void Ledger::on_stored(std::int64_t shelf, std::int64_t stored)
     }
 }
 
+void Ledger::on_replaced(std::int64_t shelf, std::int64_t stored)
+{
+    stored_[std::size_t(shelf)] = stored;
+    version(stored).was_stored = true;
+}
+
 // No row shows the versions that an erasure in the same write has replaced.
 void Ledger::on_reply(std::int64_t replied)
 {

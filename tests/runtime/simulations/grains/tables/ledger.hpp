@@ -80,6 +80,8 @@ public:
     void note_erasure(std::int64_t erased);
     /// Checks that the version in a grain's row continues the one that the row had before.
     void on_stored(std::int64_t shelf, std::int64_t stored);
+    /// Reports that another process has stored a version, from which the history starts again.
+    void on_replaced(std::int64_t shelf, std::int64_t stored);
     /// Checks that the version which a reply names has been committed.
     void on_reply(std::int64_t replied);
 

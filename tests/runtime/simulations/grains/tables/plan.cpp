@@ -24,6 +24,8 @@ Plan::Plan(std::uint64_t seed_number) : seed(seed_number)
     set(Feature::expiry, below(4) == 0);
     set(Feature::kills, allows_harsh_faults && below(3) == 0);
     set(Feature::stalls, allows_harsh_faults && below(2) == 0);
+    // In a cluster, a lease keeps other processes away.
+    set(Feature::intruder, allows_harsh_faults && nodes == 1 && has(Feature::intruder));
     batch_time = janus::milliseconds(std::array{0, 2, 10, 40}[below(4)]);
     idle_timeout = below(2) == 0 ? janus::milliseconds(300) : janus::minutes(15);
 
@@ -31,8 +33,9 @@ Plan::Plan(std::uint64_t seed_number) : seed(seed_number)
     for (FaultKind const& kind : fault_table()) {
         bool const is_possible = (allows_harsh_faults || kind.severity == FaultKind::mild) &&
                                  (nodes > 1 || kind.inject == nullptr);
-        // Only the fault `store` lets reads and commits overtake each other.
-        faults.set(kind.name, below(kind.name == "store" ? 2 : 4) == 0 && is_possible);
+        // These two let reads and commits overtake each other, and lose commits.
+        bool const is_frequent = kind.name == "store" || kind.name == "failover";
+        faults.set(kind.name, below(is_frequent ? 2 : 4) == 0 && is_possible);
     }
     bool const is_sharded = faults.has("shard");
     if (faults.has("failover")) {
@@ -45,7 +48,7 @@ Plan::Plan(std::uint64_t seed_number) : seed(seed_number)
 
 bool Plan::is_harsh() const
 {
-    return has(Feature::kills) || has(Feature::stalls) ||
+    return has(Feature::kills) || has(Feature::intruder) || has(Feature::stalls) ||
            std::ranges::any_of(fault_table(), [this](FaultKind const& kind) {
                return kind.severity == FaultKind::harsh && faults.has(kind.name);
            });
@@ -56,7 +59,7 @@ std::string Plan::to_text() const
     constexpr std::array<char const*, feature_count> names{
         "waits",        "sends",    "posts",    "keys",   "reminders", "tasks",
         "hooks",        "refusals", "panics",   "clears", "erasure",   "expiry",
-        "transactions", "names",    "old_rows", "kills",  "stalls"};
+        "transactions", "names",    "old_rows", "kills",  "stalls",    "intruder"};
     std::string text =
         fmt::format("nodes: {}; batches take {} ms; idle timeout: {} ms; features:", nodes,
                     batch_time.millis(), idle_timeout.millis());

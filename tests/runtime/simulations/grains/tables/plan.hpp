@@ -28,11 +28,12 @@ enum class Feature : std::uint8_t {
     transactions,
     names,    ///< The store refuses some commits because of a unique index.
     old_rows, ///< The store begins with rows that have a map in place of one of the tables.
-    // These two are faults that the workload aims at grains that are reading.
+    // These three are faults that the workload aims at grains that are reading.
     kills,
     stalls,
+    intruder, ///< Another process replaces the row and the entries of an active grain.
 };
-inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::stalls) + 1;
+inline constexpr std::size_t feature_count = static_cast<std::size_t>(Feature::intruder) + 1;
 
 inline constexpr std::int64_t shelf_count = 3;
 /// This is shorter than some pauses of the load.

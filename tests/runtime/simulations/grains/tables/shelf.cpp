@@ -704,7 +704,7 @@ janus::StoreKey const& row_of_shelf(std::int64_t shelf)
     return key;
 }
 
-void add_old_row(janus::detail::ModelStore& store, std::int64_t shelf)
+void put_old_row(janus::detail::ModelStore& store, std::int64_t shelf)
 {
     Ledger& ledger = *the_ledger;
     Contents contents;
@@ -717,7 +717,7 @@ void add_old_row(janus::detail::ModelStore& store, std::int64_t shelf)
     }
     store.tables().live[row_of_shelf(shelf)] = stored_form_of(contents, true);
     old.version = ledger.add_version(0, std::move(contents));
-    ledger.on_stored(shelf, old.version);
+    ledger.on_replaced(shelf, old.version);
 
     janus::StateWriter writer;
     writer.write_record(old);
@@ -725,7 +725,10 @@ void add_old_row(janus::detail::ModelStore& store, std::int64_t shelf)
     row.has_state = true;
     row.bytes = writer.take();
     row.revision = 1;
-    row.etag = row.epoch = row.write_id = 1;
+    row.checksum = row.owner = 0;
+    ++row.etag;
+    ++row.epoch;
+    row.write_id = static_cast<std::uint64_t>(old.version);
     row.stored_at =
         janus::RowTime(janus::Timestamp() + janus::nanoseconds(ledger.clock.wall_nanoseconds()));
 }

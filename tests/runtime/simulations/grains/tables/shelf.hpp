@@ -15,8 +15,9 @@ namespace table_workload {
 janus::detail::ProgramTypes const& make_types(Ledger& ledger);
 
 janus::StoreKey const& row_of_shelf(std::int64_t shelf);
-/// Stores a shelf as the first revision of the program would have, whose lines are a map.
-void add_old_row(janus::detail::ModelStore& store, std::int64_t shelf);
+/// Stores a shelf as the first revision of the program would have, whose lines are a map. An
+/// activation that has loaded the former row can no longer write.
+void put_old_row(janus::detail::ModelStore& store, std::int64_t shelf);
 /// Checks that a server has exactly the entries of the version in the shelf's row, and returns the
 /// number of that version.
 std::int64_t check_entries(std::map<janus::StoreKey, janus::StoreRow> const& rows,

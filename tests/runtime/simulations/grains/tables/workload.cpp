@@ -100,7 +100,10 @@ private:
                 ledger_.trace(fmt::format("row {} is written, and has version {}", shelf, version));
             }
         }
-        ledger_.counts["merged commits"] += write.tables && write.tables->commits.size() > 1;
+        if (write.tables && write.tables->commits.size() > 1) {
+            ++ledger_
+                  .counts[write.retires_tables ? "merged commits with erasures" : "merged commits"];
+        }
         for (janus::GuestWrite const& guest : janus::detail::guests_of(write)) {
             ledger_.counts["guests with entries"] += guest.write.tables ? 1 : 0;
             ledger_.counts["guests that are erased"] +=
@@ -140,7 +143,7 @@ private:
     void apply_load()
     {
         for (std::int64_t shelf = 0; plan_.has(Feature::old_rows) && shelf < shelf_count; ++shelf) {
-            add_old_row(world_.store(), shelf);
+            put_old_row(world_.store(), shelf);
         }
         world_.store().service_times.per_batch = plan_.batch_time;
         for (int burst = 0; burst < 4 && !has_failed(); ++burst) {
@@ -176,7 +179,9 @@ private:
             Way const way = is_mixed && ledger_.chance(Feature::transactions, 3)
                                 ? (has_key ? Way::keyed_transaction : Way::transaction)
                                 : (has_key ? Way::key : Way::ask);
-            start(call(ledger_.draw_job(way, shelf)));
+            Job& job = ledger_.draw_job(way, shelf);
+            job.only_changes |= !is_mixed && left > 1;
+            start(call(job));
         }
     }
 
@@ -213,6 +218,11 @@ private:
             return;
         }
         --faults_left_;
+        if (ledger_.chance(Feature::intruder, 3)) {
+            ledger_.trace(fmt::format("fault: another process replaces row {}", shelf));
+            ++ledger_.counts["rows that another process replaces"];
+            return put_old_row(world_.store(), shelf);
+        }
         std::vector<std::size_t> const living = world_.living();
         auto const host = std::ranges::find(living, janus::cluster::here().view(), &World::name_of);
         if (ledger_.chance(Feature::stalls, 2) && (plan_.nodes == 1 || host != living.end())) {
@@ -234,7 +244,7 @@ private:
         std::vector<FaultKind const*> kinds;
         for (FaultKind const& kind : janus::detail::fault_table()) {
             if (kind.inject != nullptr && plan_.faults.has(kind.name)) {
-                kinds.push_back(&kind);
+                kinds.insert(kinds.end(), kind.name == "failover" ? 3 : 1, &kind);
             }
         }
         if (kinds.empty()) {
@@ -262,7 +272,7 @@ private:
         }
     }
 
-    // The suspended node finishes its read after another node has changed the grain.
+    // The read of the suspended node returns after another node has changed the grain.
     void take_over(std::int64_t shelf, std::size_t node)
     {
         if (ledger_.running_reads[std::size_t(shelf)] == 0 || !world_.frozen().empty() ||
@@ -368,21 +378,22 @@ constexpr seed_runs::Situation situations[] = {{"reads that wait", few_seeds},
                                                {"UniqueViolation", few_seeds},
                                                {"schema migrations", few_seeds},
                                                {"migrations", few_seeds},
+                                               {"rows that another process replaces", few_seeds},
                                                {"steps of tasks", few_seeds},
+                                               {"merged commits with erasures", many_seeds},
                                                {"hibernations", many_seeds},
                                                {"runs with lost commits", many_seeds}};
 
 struct KnownBug {
     janus::detail::PlantedBug bug;
     std::uint64_t seed; // which found it when this table was last updated
-    bool needs_cluster = false;
 };
 
 namespace bugs = janus::detail::bugs;
 constexpr KnownBug known_bugs[] = {
-    {bugs::merge_drops_entries, 1},  {bugs::hands_over_no_entries, 1},
-    {bugs::reads_past_commits, 1},   {bugs::reads_foreign_entries, 1, true},
-    {bugs::keeps_undone_entries, 1}, {bugs::erase_keeps_entries, 1},
+    {bugs::merge_drops_entries, 7},  {bugs::hands_over_no_entries, 8},
+    {bugs::reads_past_commits, 1},   {bugs::reads_foreign_entries, 7},
+    {bugs::keeps_undone_entries, 2}, {bugs::erase_keeps_entries, 2},
 };
 
 bool reveals(Plan const& plan, janus::detail::PlantedBug bug)
@@ -411,13 +422,11 @@ bool check_seeds(std::uint64_t first, std::uint64_t count, bool is_verbose)
 bool find_planted_bugs(std::uint64_t first, std::uint64_t count)
 {
     int missed = 0;
-    for (auto const& [bug, known_seed, needs_cluster] : known_bugs) {
+    for (auto const& [bug, known_seed] : known_bugs) {
         bool is_found = reveals(Plan(known_seed), bug);
         for (std::uint64_t seed = first; !is_found && seed < first + count; ++seed) {
-            Plan const plan(seed); // other plans would only make the search slower
-            bool const is_promising =
-                needs_cluster ? plan.nodes > 1 && plan.has(Feature::stalls) : plan.nodes == 1;
-            is_found = is_promising && reveals(plan, bug);
+            Plan const plan(seed); // a cluster would only make the search slower
+            is_found = plan.nodes == 1 && reveals(plan, bug);
         }
         if (!is_found) {
             fmt::print("{} is not found\n", bug.name);
