@@ -39,6 +39,7 @@ tests({
     [ann, bob] = [await enter("ann"), await enter("<i>bøb")];
     await ann.shows("online", "<i>bøb, ann");
     await ann.call("Input.insertText", { text: "<b>hello" });
+    await ann.value("setInterval(text.oninput, 1000)"); // A pause would end the typing.
     await bob.shows("hint", "ann is typing");
     await ann.enter("</b>");
     await bob.shows("lines", "<b>hello</b>");
