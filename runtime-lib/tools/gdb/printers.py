@@ -304,6 +304,9 @@ janus_printers = {
     "janus::Slice": janus_slice,
     "janus::HashMap": lambda value: janus_map(janus_entries(value)),
     "janus::SortedMap": lambda value: janus_map(janus_ordered_entries(value)),
+    "janus::Table": lambda value: JanusValue(
+        "Table, whose entries are in the store" if value["changes_"] else "Table, empty"
+    ),
     "janus::PriorityQueue": lambda value: janus_parts(janus_ordered_entries(value)),
     "janus::Set": janus_set,
     "janus::Deque": janus_double_ended,

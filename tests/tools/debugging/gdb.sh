@@ -195,15 +195,30 @@ grain Trip(id: i64) implements Workflow[i64, i64] do
     end
 end
 
+message DiaryMsg { Write }
+
+grain Diary(id: i64) implements DiaryMsg do
+    var days: Table[i64, i64]
+    var unused: Table[i64, i64]
+    receive do
+        | Write => do
+            days.set(1, 2)
+            days.set(3, 4)
+        end
+    end
+end
+
 func main() -> !void do
     Trip(1).ask(.Start { input: 20 })?
     println(Trip(1).ask(.Result, timeout: 1.hours)?)
+    Diary(1).ask(.Write)?
 end
 TEXT
-printf '%s\n' 'tbreak legs.jan:3' 'tbreak trip.jan:7' run continue 'print frame.seats' \
-    kill >commands
+printf '%s\n' 'tbreak legs.jan:3' 'tbreak trip.jan:7' 'tbreak trip.jan:19' run continue \
+    'print frame.seats' continue 'print days' 'print unused' kill >commands
 run run --gdb trip.jan <commands
-expect_lines 'return seats + 1' 'return seats * 2' '$1 = 21'
+expect_lines 'return seats + 1' 'return seats * 2' '$1 = 21' \
+    '$2 = Table, whose entries are in the store' '$3 = Table, empty'
 
 printf '#!/bin/sh\necho gdb-version=13.1\n' >old-gdb
 chmod +x old-gdb
