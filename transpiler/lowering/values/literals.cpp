@@ -1,5 +1,7 @@
 #include "lowering/values/literals.hpp"
 
+#include "source/utf8.hpp"
+
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -82,6 +84,8 @@ cpp::Expr floating_literal(double value, TypeRef type)
 
 std::string quoted(std::string_view text)
 {
+    // Compilers warn about a source file that is not UTF-8.
+    bool const is_utf8 = !source::find_invalid_utf8(text);
     std::string made = "\"";
     for (char const c : text) {
         auto const byte = static_cast<unsigned char>(c);
@@ -102,7 +106,7 @@ std::string quoted(std::string_view text)
             made += "\\r";
             break;
         default:
-            if (byte < 0x20 || byte == 0x7f) {
+            if (byte < 0x20 || byte == 0x7f || (byte > 0x7f && !is_utf8)) {
                 made += fmt::format("\\{:03o}", byte);
             } else {
                 made += c;
