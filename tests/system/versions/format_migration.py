@@ -1,6 +1,7 @@
 """usage: format_migration.py sqlite|postgresql
 
-Migrates the saved store of format 7. frozen_formats.py shows that its pending work then finishes.
+Migrates the saved store of format 7, and adds the SQL tables for entries to that of format 8.
+frozen_formats.py shows that their pending work then finishes.
 """
 
 import fcntl
@@ -64,6 +65,19 @@ def older_process():
         with open(store.file + ".processes", "wb") as file:
             fcntl.lockf(file, fcntl.LOCK_EX, 1, 5 + 2**32)  # after one renewal of its number
             yield
+
+
+def check_addition():
+    """Release 0.2.0 must keep working, so nothing of its store may change, not even the number."""
+    load("1")
+    former, former_dump = definitions(), dump()
+    expect_equal(definitions(), former)
+    with older_process():
+        expect(MIGRATED not in attempt(*WRITER).stderr, "the addition counts as a migration")
+    expect_equal(former - definitions(), set())
+    expect_equal(store.count("true", "janus_entries"), 0)
+    expect_equal(store.count("version = 8", "janus_format"), 1)
+    expect(dump() == former_dump, "the addition has changed a row")
 
 
 def check_refusal():
@@ -139,7 +153,7 @@ def check_interruptions(mode):
 
 program = build()
 store = Store(ENGINE)
-load("1")
+check_addition()
 new_definitions = definitions()
 load()
 old_definitions = definitions()

@@ -14,6 +14,11 @@ from saved_stores import (HIDDEN, MEMBER, PAST, deterministic_parts, dump, fill,
 
 SAVED = sorted((FOLDER / "fixtures").iterdir(), key=lambda folder: int(folder.name))
 ENGINES = "sqlite", "postgresql"
+BOOKS = "[homer -750 Iliad 600 false; homer -700 Odyssey 500 false; poe 1845 The Raven 8 true; ]"
+
+
+def has_tables(folder):
+    return int(folder.name) >= 2
 
 
 def finish_all_work(store, folder):
@@ -33,17 +38,20 @@ def finish_all_work(store, folder):
     expect_output("0 0 1 1 *", "janusc", "state", "get", "bank.Alarm", "calendar")
     expect_output("returned with refused", "janusc", "state", "dead", "ls")
     expect_output("0 unverified, 0 damaged", "janusc", "state", "verify")
+    if has_tables(folder):
+        expect_equal(run(shelf, *MEMBER), BOOKS)
 
 
 def write_store(engine):
     """Returns the deterministic parts of a store that this build has written."""
     store = Store(engine, f"written-{engine}", clock=PAST)
+    expect_equal(run(shelf, "fill", env=PAST), BOOKS)
     fill(store, program)
     if "JANUS_BLESS" in os.environ:
         (SAVED[-1] / f"{engine}.sql").write_text(sql_of(store))
         (SAVED[-1] / f"{engine}.dump").write_text(dump())
     parts = deterministic_parts(store)
-    expect_equal({*HIDDEN, "@schema", "@session", "@quarantine"} - parts, set())
+    expect_equal({*HIDDEN, "@schema", "@session", "@quarantine", "@entries"} - parts, set())
     return parts
 
 
@@ -91,10 +99,11 @@ def check_copy_through_sql(folder):
     store.execute(re.sub(r"(?m)^PRAGMA .*", "", (folder / "sqlite.sql").read_text()))
     expect_output("0 damaged", "janusc", "state", "verify")
     finish_all_work(store, folder)
-    expect_equal(store.count("user_version = 8", "pragma_user_version"), 1)
+    number = 9 if has_tables(folder) else 8
+    expect_equal(store.count(f"user_version = {number}", "pragma_user_version"), 1)
 
 
-program = build()
+program, shelf = build(), build(FOLDER / "shelf.jan")
 written_parts = {engine: write_store(engine) for engine in ENGINES}
 for saved in SAVED:
     for engine, other in zip(ENGINES, reversed(ENGINES)):

@@ -12,6 +12,7 @@ MEMBER = ["--cluster=bank", "--listen", ANY_PORT]
 PAST = shifted_clock("-3y")  # so that the rows are in the past of every machine
 HIDDEN = "@delays @layout @posts @reminders @replies @schedules @workflow".split()
 KEPT_TEXT = b"<kept>"
+WITHOUT_RECORDS = "@schema", "@entries"  # the types of the rows that have no record as their state
 
 
 def fill(store, program):
@@ -117,6 +118,8 @@ def deterministic_parts(store):
         parts |= {name, row["type"], " ".join(row)}
         if row["type"] == "@schema":
             parts.add(row["state"].decode())
+        elif row["type"] == "@entries":
+            parts.add(f"{name}: {row['state'].hex()}")
         elif not row["type"].startswith("@"):
             for tag, field, _ in fields_of(row["state"]):
                 if tag in hidden:
@@ -138,7 +141,7 @@ def with_newer_fields(text):
         state = row["state"]
         if row["type"] == "@quarantine":
             state += newer
-        elif row["type"] != "@schema":
+        elif row["type"] not in WITHOUT_RECORDS:
             state = b"".join(counted_field(tag, content + newer) if tag in records else field
                              for tag, field, content in fields_of(state))
         covered = row["type"].encode() + row["key"] + str(row["revision"]).encode() + state
@@ -151,5 +154,6 @@ def with_newer_fields(text):
 
 def kept_fields(text):
     """Returns the row and the tag of each field in a dump that has a field of a newer Janus."""
-    return {(row["type"], row["key"], tag) for row in rows_of(text) if row["type"] != "@schema"
+    return {(row["type"], row["key"], tag)
+            for row in rows_of(text) if row["type"] not in WITHOUT_RECORDS
             for tag, field, _ in fields_of(row["state"]) if KEPT_TEXT in field}
