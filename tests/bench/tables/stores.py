@@ -87,4 +87,4 @@ class PostgresqlStore:
         return cpu_seconds(backend) + self.cpu_seconds(None) - before
 
     def remove(self):
-        self.sql("DROP SCHEMA public CASCADE")
+        self.sql("SET client_min_messages = warning; DROP SCHEMA public CASCADE")
