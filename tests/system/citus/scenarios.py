@@ -15,14 +15,16 @@ from types import SimpleNamespace
 from unittest import mock
 
 HERE = Path(__file__).parent
-sys.path += [str(HERE), str(HERE.parent / "faults")]
+sys.path += [str(HERE.parent / "faults"), str(HERE)]  # both folders have `scenarios`
 
 import postgresql
 from citus import Citus, Schema
+from lab import Lab, Settings
 from network import SUBNET, Network
 from nodes import configure, fetch, request
 from processes import Process, attempt, await_output, run, wait_until
 from processes import expect, expect_equal, expect_output, expect_refusal
+from scenarios.tables import check_tables
 from services import Adder, Load, Payer, Service
 
 COUNTERS = range(200)
@@ -638,9 +640,34 @@ def wallet(lab):
         print(f"  all balances are right after {kills} kills and {payer.transfers} transfers")
 
 
+def tables(lab):
+    """The fault lab's scenario for tables passes, without its transactions."""
+    citus, schema = lab.citus, Schema(lab.citus)
+    source = (HERE.parent / "faults/tables.jan").read_text()
+    Path("tables.jan").write_text(re.sub(r"(?m)^ +(@atomic|.*\.enlist\(.*)\n", "", source))
+    run("janusc", "build", "tables.jan", "-o", "tables")
+    standby = citus.add_standby(citus.workers[0], is_synchronous=True)
+    servers = {server.name: server for server in (citus.coordinator, *citus.workers, standby)}
+    kinds = [f"append-{number}" for number in range(5)]  # so that each worker has some grains
+    nodes = Lab(
+        Path(shutil.which("janusc")).parent,
+        Settings(program=Path("tables").absolute(), kinds=kinds, starts_workload=False),
+        int(os.environ.get("KILLS", 100)),
+        lab.network,
+        SimpleNamespace(url=schema.url(), servers=servers),
+    )
+    check_tables(
+        nodes,
+        lose_server=lambda: citus.fail_over(citus.workers[0], standby),
+        new_store=lambda: Schema(citus).url(),
+        sql=schema.sql,
+    )
+    nodes.kill(*nodes.processes)
+
+
 SCENARIOS = [conformance, bad_input, settings, distributed_by_hand, forwarded_write, dead_worker]
 SCENARIOS += [partial_reach, new_type, failover, restore, paging, lookups, dump, dump_in_deadlock]
-SCENARIOS += [indexes, features, wallet, rebalance, upgrade]
+SCENARIOS += [indexes, features, wallet, tables, rebalance, upgrade]
 SCENARIOS += [restored_worker, split_shard, copied_coordinator]
 by_name = {scenario.__name__: scenario for scenario in SCENARIOS}
 names = sys.argv[1:] or list(by_name)

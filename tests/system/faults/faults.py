@@ -24,6 +24,7 @@ from scenarios import SCENARIOS
 
 ISOLATE = ["unshare", "--net", "--ipc", "--pid", "--mount-proc", "--kill-child"]
 SCENARIO_TIMEOUT = 600  # seconds
+SECONDS_PER_KILL = 5  # are added to the timeout
 
 
 def parse_arguments():
@@ -33,7 +34,7 @@ def parse_arguments():
     parser.add_argument("--jobs", type=int, default=3, help="scenarios to run at once (default 3)")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="save logs and histories")
     parser.add_argument("--ignore-times", action="store_true", help="accept a slow recovery")
-    parser.add_argument("--kills", type=int, default=12, help="for transactions_* (default 12)")
+    parser.add_argument("--kills", type=int, default=12, help="for tables, transactions_* (12)")
     parser.add_argument("--programs", type=Path, required=True, help=argparse.SUPPRESS)
     parser.add_argument("--isolated", help=argparse.SUPPRESS)
     arguments = parser.parse_args()
@@ -101,11 +102,12 @@ def run_isolated(name, arguments):
         command += ["--ignore-times"] if arguments.ignore_times else []
         with open(Path(folder, "report.log"), "w+") as report:
             child = subprocess.Popen(command, cwd=folder, stdout=report, stderr=report)
+            timeout = SCENARIO_TIMEOUT + SECONDS_PER_KILL * arguments.kills
             try:
-                child.wait(SCENARIO_TIMEOUT)
+                child.wait(timeout)
             except subprocess.TimeoutExpired:
                 child.kill()
-                print(f"  FAILED: no end after {SCENARIO_TIMEOUT} s", file=report)
+                print(f"  FAILED: no end after {timeout} s", file=report)
             has_passed = child.wait() == 0
             report.seek(0)
             text = report.read()

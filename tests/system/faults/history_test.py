@@ -9,6 +9,7 @@ sys.path.append(str(Path(__file__).resolve().parents[2] / "harness"))
 import group_workload
 import history
 import linearizability
+import table_workload
 import transaction_workload
 import transfers
 from history import Call
@@ -61,6 +62,34 @@ class Linearizability(unittest.TestCase):
     def test_a_read_must_not_see_an_item_that_was_replaced(self):
         calls = [Call(7, True, 0), Call(8, True, 0), Call(9, False, 1, 2, "ok", 1, last_item=7)]
         self.assertIn("was lost", next(linearizability.violations(calls, [8])))
+
+
+class Tables(unittest.TestCase):
+    def check(self, **texts):
+        parse = table_workload.Contents.parse
+        contents = {name.replace("_", "-"): parse(text) for name, text in texts.items()}
+        return " ".join(table_workload.state_violations(contents))
+
+    def test_fields_and_tables_must_agree(self):
+        valid, undone = "2;1:9 2:8;8:2 9:1;1:9 2:8", "1;1:7;7:1;1:7"
+        self.assertEqual("", self.check(a=valid, a_copy=valid, b="0;;;"))
+        self.assertIn("its length", self.check(a="3;1:9 2:8;8:2 9:1;1:9 2:8"))
+        self.assertIn("its index", self.check(a="2;1:9 2:8;9:1;1:9 2:8"))
+        self.assertIn("removals", self.check(a="2;1:9 2:8;8:2 9:1;2:8"))
+        self.assertIn("its copy", self.check(a=valid, a_copy="1;1:9;9:1;1:9"))
+        self.assertIn("undone", self.check(a=undone, a_copy=undone))
+
+    def test_a_dump_must_show_one_instant(self):
+        def check(a, b, start=0):
+            calls = [Call(1, True, 1, 2, "ok", 1, grain="a")]
+            calls += [Call(2, True, 3, 4, "ok", 1, grain="b")]
+            dumped, final = {"a": a, "b": b}, {"a": [1], "b": [2]}
+            return " ".join(table_workload.dump_violations(calls, dumped, final, start))
+
+        self.assertEqual("", check([], []) + check([1], [], start=3.5) + check([1], [2], start=5))
+        self.assertIn("call 1", check([], [2]))
+        self.assertIn("call 2", check([1], [], start=5))
+        self.assertIn("beginning", check([3], []))
 
 
 class Copies(unittest.TestCase):

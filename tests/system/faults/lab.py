@@ -16,7 +16,7 @@ from workload import SERVICE_PORT, Workload, request
 SERVICE = "faults_service"
 CLUSTER_PORT = 7000
 ADMIN_PORT = 7001
-KINDS_WITH_COPY = ("send", "ask")  # these grains pass each item on to another grain
+KINDS_WITH_COPY = ("send", "ask", "enlist")  # these grains pass each item on to another grain
 
 
 @dataclass
@@ -54,18 +54,20 @@ class Figure:
 class Lab:
     """Runs in the current folder. A method raises a Failure if its expectation is not met."""
 
-    def __init__(self, programs, settings, kills):
+    def __init__(self, programs, settings, kills, network=None, database=None):
+        """A caller that has its own `database`, such as Citus, also passes its `network`."""
         self.kills = kills  # for the scenarios that kill nodes again and again
-        self.network = Network()
-        self.database = Database(self.network, settings.standby, settings.pool_mode)
+        self.network = network or Network()
+        self.database = database or Database(self.network, settings.standby, settings.pool_mode)
         self.processes = {}
         self.recoveries = []
         self.figures = []
         self.workload = None
-        self._programs = programs
+        self.janusc = programs / "janusc"
+        self.program = programs / settings.program
         self._settings = settings
         self._fault_time = time.monotonic()
-        run(programs / "janusc", "cert", "lab", "tls")
+        run(self.janusc, "cert", "lab", "tls")
         self.start(*settings.nodes)
         has_accounts = settings.nodes and settings.program == SERVICE
         self.transfers = TransferWorkload(self, settings.nodes) if has_accounts else None
@@ -81,7 +83,7 @@ class Lab:
         address = self.network.address(node)
         command = [
             *self.network.prefix(node),
-            self._programs / self._settings.program,
+            self.program,
             *["--cluster", "lab", "--node", name or node, "--store", self.database.url],
             *["--listen", f"{address}:{CLUSTER_PORT}", "--admin", f"{address}:{ADMIN_PORT}"],
             *["--tls", "tls", "--workers", 2, *self._settings.options, *options],
@@ -148,7 +150,7 @@ class Lab:
 
     def doctor(self, node):
         """Returns what `janusc cluster doctor` prints on the node's machine."""
-        command = [*self.network.prefix(node), self._programs / "janusc", "cluster", "doctor"]
+        command = [*self.network.prefix(node), self.janusc, "cluster", "doctor"]
         command += ["--store", self.database.url]
         return subprocess.run(command, capture_output=True, text=True).stdout
 

@@ -33,8 +33,8 @@ async def request(address, path, port=SERVICE_PORT):
 class Workload:
     """Runs on a thread of its own from its construction until `stop`.
 
-    The name of a grain begins with the kind of write that it gets: `append`, `send`, `ask` or
-    `session`.
+    The name of a grain begins with the kind of write that it gets: `append`, `send`, `ask`,
+    `enlist` or `session`.
     """
 
     def __init__(self, network, nodes, grains, calls_per_second):
@@ -43,10 +43,15 @@ class Workload:
         self.calls = []  # in the order in which they began
         self._network = network
         self._is_stopping = False
+        self._extra_calls = 0
         self._thread = threading.Thread(
             target=asyncio.run, args=[self._run(grains, calls_per_second)], daemon=True
         )
         self._thread.start()
+
+    def burst(self, count):
+        """Begins this many calls without a pause, together with the next one."""
+        self._extra_calls += count
 
     def stop(self):
         """Returns when every call has ended."""
@@ -60,7 +65,8 @@ class Workload:
             if self._is_stopping:
                 break
             tasks.append(asyncio.create_task(self._call(number, grain)))
-            await asyncio.sleep(start + number / calls_per_second - time.monotonic())
+            due = start + (number - self._extra_calls) / calls_per_second
+            await asyncio.sleep(due - time.monotonic())
         await asyncio.gather(*tasks)
 
     async def _call(self, number, grain):

@@ -30,4 +30,4 @@ def scenario(**settings):
 
 
 from . import failovers, groups, nodes, overload, partitions, sessions, store  # noqa: E402, F401
-from . import transactions  # noqa: E402, F401
+from . import tables, transactions  # noqa: E402, F401
