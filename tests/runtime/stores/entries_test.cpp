@@ -277,7 +277,8 @@ struct Database {
     {
         sql("DROP TABLE janus_tables");
         sql("DROP TABLE janus_entries");
-        if (engine().name == "postgresql" &&
+        // Unlike Citus, its stand-in does not notice a dropped table.
+        if (engine().name == "postgresql" && std::getenv("JANUS_TEST_CITUS") == nullptr &&
             sql("SELECT to_regproc('citus_version') IS NOT NULL")) {
             sql("DELETE FROM pg_dist_partition WHERE logicalrelid::text !~ '^janus'");
         }
