@@ -10,15 +10,16 @@ import re
 import sqlite3
 import subprocess
 import sys
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 from urllib.parse import urlencode
 
 from nodes import ANY_PORT, Node, request
-from processes import attempt, expect, expect_equal, expect_output, expect_refusal, run, wait_until
+from processes import (Failure, attempt, expect, expect_equal, expect_output, expect_refusal, run,
+                       wait_until)
 
 sys.path.insert(0, str(Path(__file__).parent))
-from stores import ENGINES, KILLED, STATE, UNFINISHED, interrupted
+from stores import ENGINES, STATE, UNFINISHED, interrupted  # noqa: E402
 
 LARGE = 200  # lines of 100 kB, for which a restore needs several commits
 RESTORE = *STATE, "restore"
@@ -161,25 +162,33 @@ def check_damage():
     expect_refusal("damaged or cut off", *RESTORE, "/dev/stdin", input="".join(lines))
 
 
+def count_large_entries():
+    with suppress(sqlite3.OperationalError, Failure):  # the store has no tables yet
+        return int(sql("SELECT count(*) FROM janus_entries WHERE length(value) > 10000"))
+    return 0
+
+
 def check_interruptions(saved, before, *grain):
-    """Kills a restore at ever later writes. The grain is as before, whole, or refused."""
+    """Bisects a restore's writes, until a kill leaves a part of the large table in the store."""
     store.load(saved)
-    writes = len(interrupted("kill", 0, *RESTORE, "all", *grain)[1])
-    has_met_unfinished_grain = False
-    for number in range(2, writes + 1, writes // 5):
+    present = count_large_entries()
+    early, late = 0, len(interrupted("kill", 0, *RESTORE, "all", *grain)[1]) + 1
+    written = 0
+    while written in (0, LARGE):
+        expect(late - early > 1, "no kill has come between two commits")
+        number = (early + late) // 2
         store.load(saved)
-        is_killed = interrupted("kill", number, *RESTORE, "all", *grain)[0].returncode == KILLED
+        interrupted("kill", number, *RESTORE, "all", *grain)
         store.settle()
-        verified = attempt(*STATE, "verify")
-        is_unfinished = "the restore of its entries is unfinished" in verified.stdout
-        has_met_unfinished_grain |= is_unfinished or UNFINISHED in verified.stderr
-        if UNFINISHED not in verified.stderr:
-            whole = [str(LARGE), before] if is_killed else [str(LARGE)]
-            allowed = ["StorageFailed"] if is_unfinished else whole
-            expect(ask("count large")[0] in allowed, f"a kill at {number} has left a part")
-        run(*RESTORE, "all", *grain)
-        expect_equal(ask("count large"), [str(LARGE)])
-    expect(has_met_unfinished_grain, "no kill has come between two commits")
+        written = count_large_entries() - present
+        early, late = (early, number) if written else (number, late)
+        if grain:
+            expected = {0: before, LARGE: str(LARGE)}.get(written, "StorageFailed")
+            expect_equal(ask("count large"), [expected])
+    complaint = "the restore of its entries is unfinished" if grain else UNFINISHED
+    expect_output(complaint, *STATE, "verify", code=None)
+    run(*RESTORE, "all", *grain)
+    expect_equal(ask("count large", "count small"), [str(LARGE), "120"])
 
 
 store.load("empty")
@@ -196,5 +205,5 @@ check_progress()
 check_dashboard_and_busy_dump()
 check_rm()
 check_damage()
-check_interruptions("empty", "0")
+check_interruptions("empty", None)
 check_interruptions("longer", str(LARGE + 50), "Channel", "large")

@@ -109,10 +109,10 @@ private:
             progress_.add(0, entries.size());
         };
         EntryQuery query{grain.key, tag};
-        if (auto const damage = read_until_damage(query, std::move(first), counting)) {
+        if (auto const damage = read_until_damage(grain.row, query, std::move(first), counting)) {
             std::size_t const before = std::exchange(count, 0);
             query.is_descending = true;
-            read_until_damage(query, command_.store.read_entries(query), counting);
+            read_until_damage(grain.row, query, command_.store.read_entries(query), counting);
             problem = fmt::format("only its first {} and its last {} entries can be read: {}",
                                   before, count, *damage);
         }
@@ -125,8 +125,8 @@ private:
     }
 
     // Leaves the unread keys in `query`. The store reads the next page while one is visited.
-    std::optional<std::string> read_until_damage(EntryQuery& query, std::future<EntryPage> next,
-                                                 auto const& visit)
+    std::optional<std::string> read_until_damage(StoreRow const& row, EntryQuery& query,
+                                                 std::future<EntryPage> next, auto const& visit)
     {
         for (query.limit = page_entries; next.valid();) {
             EntryPage const page = unless_transient(next.get());
@@ -135,6 +135,8 @@ private:
                     return page.failure.text;
                 }
                 query.limit /= 2;
+            } else if (needs_one_moment_ && row.write_id != 0 && page.write_id != row.write_id) {
+                throw Problem("the store has read entries outside the dump's snapshot; dump again");
             } else if (!page.entries.empty() && query.is_descending) {
                 query.keys.high = page.entries.back().key;
             } else if (!page.entries.empty()) {
