@@ -20,7 +20,7 @@ export function entries(_, parameters) {
   const page = (response) => ({
     content: table(response.entries, () => undefined, [
       { title: "Key", cell: ([key]) => h("div", { class: "state" }, value(key)) },
-      { title: "Value", class: "wide", cell: ([, held]) => h("div", { class: "state" }, value(held)) },
+      { title: "Value", class: "wide widest", cell: ([, held]) => h("div", { class: "state" }, value(held)) },
     ], parameters.has("after") ? "No entry follows this key." : "The table is empty."),
     status: `${format.count(response.entries.length)} shown${response.next ? ", and more on the next page" : ""}.`,
     buttons: [
