@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <iterator>
 #include <span>
 
@@ -151,26 +152,20 @@ constexpr auto is_plain_byte = [] {
     return plain;
 }();
 
-/// Appends a short text in quotes, in one step. Returns false, and appends nothing, unless all its
-/// bytes are plain.
-bool try_append_plain_quoted(std::string& out, std::string_view text)
+/// Returns true if no byte needs an escape or a check. It examines eight bytes at a time: the top
+/// bit of a byte is set by subtracting more than its value.
+bool is_plain_text(std::string_view text)
 {
-    constexpr std::size_t max_length = 62; // enough for names and most values
-    if (text.size() > max_length) {
-        return false;
+    constexpr std::uint64_t ones = 0x0101'0101'0101'0101;
+    std::uint64_t special = 0;
+    for (std::uint64_t word = 0; text.size() >= sizeof word; text.remove_prefix(sizeof word)) {
+        std::memcpy(&word, text.data(), sizeof word);
+        special |= word | (word - ones * ' ') | ((word ^ ones * '"') - ones) |
+                   ((word ^ ones * '\\') - ones);
     }
-    std::array<char, max_length + 2> quoted;
-    quoted[0] = '"';
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        char const byte = text[at];
-        if (!is_plain_byte[static_cast<unsigned char>(byte)]) {
-            return false;
-        }
-        quoted[at + 1] = byte;
-    }
-    quoted[text.size() + 1] = '"';
-    out.append(quoted.data(), text.size() + 2);
-    return true;
+    return (special & ones * 0x80) == 0 && std::ranges::all_of(text, [](char byte) {
+               return is_plain_byte[static_cast<unsigned char>(byte)];
+           });
 }
 
 void append_json_string(std::string& out, std::string_view text, ControlEscapes escapes)
@@ -205,9 +200,14 @@ void append_json_string(std::string& out, std::string_view text, ControlEscapes 
 
 void write_json_text(std::string& out, std::string_view text)
 {
-    if (!try_append_plain_quoted(out, text)) {
-        append_json_string(out, text, ControlEscapes::shortest);
+    if (!is_plain_text(text)) {
+        return append_json_string(out, text, ControlEscapes::shortest);
     }
+    std::size_t const start = out.size();
+    out.resize_and_overwrite(start + text.size() + 2, [&](char* bytes, std::size_t) {
+        bytes[start] = bytes[start + text.size() + 1] = '"';
+        return start + text.copy(bytes + start + 1, text.size()) + 2;
+    });
 }
 
 std::string json_quoted(std::string_view text, ControlEscapes escapes)
