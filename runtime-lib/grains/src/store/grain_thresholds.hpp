@@ -108,14 +108,17 @@ struct GrainThresholds {
 
     /// Deleting so many entries delays the commits of other grains by a few milliseconds.
     static constexpr Threshold purged_entries_at_once{8'192, 1, Threshold::pacing};
-    /// A grain drops its cache beyond this size, which takes a few milliseconds.
-    static constexpr Threshold max_grain_cache_bytes{16 << 20, 0, Threshold::pacing};
+    /// A grain's cache ends with its activation, and freeing more would take too long.
+    static constexpr Threshold max_grain_cache_bytes{128 << 20, 0, Threshold::pacing};
     /// A loop over a table reads this many entries at once.
     static constexpr Threshold entries_read_ahead{512, 1, Threshold::pacing};
     /// Any other read asks for this many at least, so that a queue needs no read for each entry.
     static constexpr Threshold min_entries_read{8, 1, Threshold::pacing};
     /// A read takes the entries in pages of about this size.
     static constexpr Threshold entry_page_bytes{1 << 20, 1, Threshold::pacing};
+    /// Changes and loops enlarge a cache only this far, because their entries are seldom read
+    /// again.
+    static constexpr Threshold max_sequential_cache_bytes{4 << 20, 0, Threshold::pacing};
 };
 
 } // namespace janus::detail

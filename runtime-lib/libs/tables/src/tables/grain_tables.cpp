@@ -26,7 +26,9 @@ GrainTables& GrainTables::of(GrainActivation& grain)
 
 void GrainTables::change(TableTag table, std::string key, std::optional<std::string> value)
 {
-    cache_->with_capacity(table).change(key, value);
+    std::size_t const added = cached_bytes(key, value ? std::string_view(*value) : "");
+    cache_->with_capacity(table, added, GrainThresholds::max_sequential_cache_bytes())
+        .change(key, value);
     auto const [entry, is_new] = turn_.changes[table].entries.try_emplace(std::move(key));
     turn_.entries += is_new ? 1 : 0;
     turn_.bytes += (is_new ? entry->first.size() : 0) + (value ? value->size() : 0);

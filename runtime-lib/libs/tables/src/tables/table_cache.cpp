@@ -1,10 +1,9 @@
 #include "tables/table_cache.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 #include <vector>
-
-#include "store/grain_thresholds.hpp"
 
 namespace janus::detail {
 
@@ -12,11 +11,18 @@ namespace {
 
 std::size_t bytes_of(Entries::value_type const& element)
 {
-    constexpr std::size_t node_bytes = 128; // with two strings and the allocator's headers
-    return node_bytes + element.first.size() + element.second.size();
+    return cached_bytes(element.first, element.second);
 }
 
-std::size_t bytes_of(Entries const& entries)
+} // namespace
+
+std::size_t cached_bytes(std::string_view key, std::string_view value)
+{
+    constexpr std::size_t node_bytes = 128; // with two strings and the allocator's headers
+    return node_bytes + key.size() + value.size();
+}
+
+std::size_t cached_bytes(Entries const& entries)
 {
     std::size_t bytes = 0;
     for (auto const& entry : entries) {
@@ -24,8 +30,6 @@ std::size_t bytes_of(Entries const& entries)
     }
     return bytes;
 }
-
-} // namespace
 
 // -- one table
 
@@ -45,9 +49,9 @@ std::optional<KeyRange> TableCache::known_start_of(KeyRange const& keys, bool is
 
 void TableCache::add(KeyRange keys, Entries entries)
 {
-    bytes_ += bytes_of(entries);
+    bytes_ += cached_bytes(entries);
     entries_.merge(entries); // leaves those that the cache already has
-    bytes_ -= bytes_of(entries);
+    bytes_ -= cached_bytes(entries);
     auto next = complete_.upper_bound(keys.low);
     if (next != complete_.begin() && std::prev(next)->second >= keys.low) {
         keys.low = (--next)->first;
@@ -73,12 +77,35 @@ void TableCache::change(std::string const& key, std::optional<std::string> const
 void TableCache::forget(std::string const& key)
 {
     change(key, std::nullopt);
-    if (auto next = complete_.upper_bound(key);
-        next != complete_.begin() && (--next)->second > key) {
+    cut_ranges({key, key_after(key)});
+}
+
+void TableCache::evict(std::size_t bytes)
+{
+    for (std::size_t const goal = bytes_ - std::min(bytes, bytes_); bytes_ > goal;) {
+        auto next = entries_.lower_bound(next_to_evict_);
+        for (; next != entries_.end() && bytes_ > goal; next = entries_.erase(next)) {
+            bytes_ -= bytes_of(*next);
+        }
+        KeyRange evicted{std::exchange(next_to_evict_, {})};
+        if (next != entries_.end()) {
+            evicted.high = next_to_evict_ = next->first;
+        }
+        cut_ranges(evicted);
+    }
+}
+
+void TableCache::cut_ranges(KeyRange const& keys)
+{
+    auto next = complete_.upper_bound(keys.low);
+    if (next != complete_.begin() && std::prev(next)->second > keys.low) {
+        --next;
+    }
+    while (next != complete_.end() && next->first < keys.high) {
         auto [low, high] = *next;
-        erase_range(next);
-        add_range(low, key);
-        add_range(key_after(key), std::move(high));
+        next = erase_range(next);
+        add_range(low, keys.low);
+        add_range(keys.high, std::move(high));
     }
 }
 
@@ -129,13 +156,16 @@ TableCache& GrainCache::of(TableTag table)
     return tables_[table];
 }
 
-TableCache& GrainCache::with_capacity(TableTag table)
+// Evicting more than is added makes up for the ranges, so that the caches cannot keep growing.
+TableCache& GrainCache::with_capacity(TableTag table, std::size_t added, std::size_t limit)
 {
-    take();
-    if (bytes() >= std::min(GrainThresholds::max_grain_cache_bytes(), pool_->max_bytes_ / 2)) {
-        tables_.clear();
+    TableCache& wanted = of(table);
+    if (bytes() + added > std::min(limit, pool_->max_bytes_ / 2)) {
+        auto caches = std::views::values(tables_);
+        (*std::ranges::max_element(caches, {}, &TableCache::bytes))
+            .evict(added + 2 * cached_bytes({}, {}));
     }
-    return tables_[table];
+    return wanted;
 }
 
 void GrainCache::clear()

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "observe/metric_family.hpp"
 #include "seams/lock.hpp"
@@ -33,6 +34,10 @@ void visit_range(Map const& map, KeyRange const& keys, bool is_descending, Visit
     }
 }
 
+/// Returns about how much memory an entry or all entries take in a cache.
+std::size_t cached_bytes(std::string_view key, std::string_view value);
+std::size_t cached_bytes(Entries const& entries);
+
 /// Holds some entries of one table, and knows the ranges of which it has all. Not thread-safe.
 class TableCache {
 public:
@@ -49,14 +54,19 @@ public:
     void change(std::string const& key, std::optional<std::string> const& value);
     /// Forgets whether the table has this key.
     void forget(std::string const& key);
+    /// Forgets entries that take at least this much memory, or all. Each call continues in the
+    /// order of the keys, so a table that grows at its end loses its oldest entries.
+    void evict(std::size_t bytes);
 
 private:
+    void cut_ranges(KeyRange const& keys);
     void add_range(std::string low, std::string high);
     Entries::iterator erase_range(Entries::iterator range);
 
     Entries entries_;
     Entries complete_; // the `high` of each `low`; the ranges neither overlap nor touch
     std::size_t bytes_ = 0;
+    std::string next_to_evict_;
 };
 
 /// Each node has one in a slot. The constructor gives the name and the meaning of each metric.
@@ -104,8 +114,9 @@ public:
 
     /// Returns the cache of a table, which is valid until any other method is called.
     TableCache& of(TableTag table);
-    /// Works like `of`, but first drops all caches if they have reached a grain's limit.
-    TableCache& with_capacity(TableTag table);
+    /// Works like `of`, but first evicts about `added` bytes if the caches would otherwise grow
+    /// beyond `limit`, or beyond a grain's share of the pool.
+    TableCache& with_capacity(TableTag table, std::size_t added, std::size_t limit);
     void clear();
     /// Allows the pool to drop the caches.
     void release();

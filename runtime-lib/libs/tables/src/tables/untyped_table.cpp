@@ -160,7 +160,11 @@ Task<> UntypedTable::read(TableRead wanted, EntrySink& sink) const
             read_page(grain, {row_of(grain), tag, rest, wanted.is_descending, page_entries,
                               GrainThresholds::entry_page_bytes()});
         TablePage page = co_await reading;
-        caches.with_capacity(tag).add(std::move(page.keys), std::move(page.entries));
+        std::size_t const cache_limit = wanted.reads_ahead
+                                            ? GrainThresholds::max_sequential_cache_bytes()
+                                            : GrainThresholds::max_grain_cache_bytes();
+        caches.with_capacity(tag, cached_bytes(page.entries), cache_limit)
+            .add(std::move(page.keys), std::move(page.entries));
     }
     if (page_entries == 0) {
         grain.runtime().get<TableMetrics>().reads.increment("cache");
