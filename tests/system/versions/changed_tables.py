@@ -68,6 +68,13 @@ report = expect_output("`lines[].1.votes` of Channel(\"news\") is 2, whereas the
 expect("only a part of the entries was rehearsed for 1 of" in report, report)
 expect(report.count("FAIL") == 1, report)
 
+# A field that is set only in entries counts for a rollback as one in the state does.
+with_edits = "votes: i64", "votes: i64, edits: i64 = 0"
+rehearse = "janusc", "test", "--seeds", 1, "--upgrade-from", "table"
+expect_output("the upgrade and the rollback passed", *rehearse, version("unset", with_edits))
+expect_output("the new version sets `Line.edits`", *rehearse,
+              version("set", with_edits, ("votes: 1", "votes: 1, edits: 2")), code=1)
+
 refused = attempt("janusc", "run", "--store", "map.db",
                   version("refused", *moving, *other_key, *renamed_field), input="count a")
 expect(CURE in refused.stderr and 'write @was("votes")' in refused.stderr, refused.stderr)

@@ -305,10 +305,14 @@ UnknownFieldKeeper make_keeper(UnknownFields read, std::string known, StateTypes
 
 void refuse_for_unknown_fields(StateTypes const* types, std::uint32_t tag, std::string_view action)
 {
+    bool const is_table =
+        types != nullptr && LayoutType(types->fields).member(tag).form() == LayoutForm::table;
     std::string const message =
         fmt::format("{} {}, so this version cannot {}. Nothing of that was stored or sent. Declare "
-                    "those fields, or drop them in a `migrate`",
-                    describe_variable(types, tag), refused_change_reason, action);
+                    "those fields, or {}",
+                    describe_variable(types, tag), refused_change_reason,
+                    is_table ? "store or send a value of that type after reading it" : action,
+                    is_table ? "run that version again" : "drop them in a `migrate`");
     throw EscapedError(Error("StorageFailed", String(message)));
 }
 

@@ -196,6 +196,7 @@ struct RollbackLimits {
                                  "turn can then neither store nor send a value of this type, "
                                  "except to a browser",
                                  possible});
+                found.back().required_field = one.owner + '.' + one.member.name;
             } else if (one.reverse == ReadEffect::skips) {
                 found.push_back({false, one.place,
                                  "the old version keeps it, but cannot change, replace or move a "

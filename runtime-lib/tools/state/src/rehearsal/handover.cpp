@@ -240,6 +240,35 @@ std::vector<ValueChange> compare_entries(Schema const& schema, StoreKey const& g
     return comparison.changes;
 }
 
+// Finds the fields in an entry's value that count as set for a version which lacks them. That
+// version knows only whether a default is zero or empty.
+void find_nonzero_fields(Type type, json::value const& value, std::set<std::string>& found,
+                         std::string_view sum = {})
+{
+    static json::array const zeros{nullptr, false, 0, 0.0, "", json::array(), json::object()};
+    if (type.form() == Form::option) {
+        find_nonzero_fields(type.element(), value, found);
+    } else if (type.is_sequence() && value.is_structured()) {
+        for (json::value const& element : elements_of(type, value)) {
+            find_nonzero_fields(type.element(), element, found);
+        }
+    } else if (value.is_structured()) {
+        for (std::size_t at = 0; Member const& member : type.members()) {
+            json::value const* const part = value.is_array()
+                                                ? value.get_array().if_contains(at++)
+                                                : value.get_object().if_contains(member.name);
+            if (part == nullptr) {
+                continue;
+            }
+            if (member.has_nonzero_default || !std::ranges::contains(zeros, *part)) {
+                found.insert(fmt::format("{}.{}", sum.empty() ? type.name() : sum, member.name));
+            }
+            find_nonzero_fields(type.type_of(member), *part, found,
+                                type.has_cases() ? type.name() : std::string_view());
+        }
+    }
+}
+
 // -- the check
 
 using Defects = std::vector<Defect>;
@@ -462,6 +491,28 @@ private:
         }
     }
 
+    void find_fields_set_in_entries()
+    {
+        std::set<std::string> fields;
+        for (auto const& [grain, tables] : snapshot.tables) {
+            Schema const* const schema = from.schema_of(grain.type);
+            Layout const state = schema != nullptr ? schema->state() : Layout();
+            for (auto const& [tag, entries] : tables) {
+                Type const table = Type(state).member(tag);
+                for (auto const& [key, value] : entries) {
+                    if (table.form() == Form::table) {
+                        find_nonzero_fields(
+                            table.element(),
+                            json_of_entry(table, {key, value}, {}, Secrets::revealed), fields);
+                    }
+                }
+            }
+        }
+        for (std::string const& field : fields) {
+            report_.set_fields.try_emplace(field, origin);
+        }
+    }
+
     // Both versions load the snapshot, and `from` then loads what `to` has written. A difference in
     // the first comparison is a defect of this handover, and one in the second a defect of the way
     // back.
@@ -475,6 +526,7 @@ private:
         report_.totals.grains += loaded.grains.size();
         if (from.is_new) {
             find_set_fields(loaded.grains);
+            find_fields_set_in_entries();
         }
         Defects changed = compare_with(to, loaded.grains);
         Defects round_trip = compare_with(from, returned.grains);
