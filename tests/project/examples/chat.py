@@ -84,3 +84,9 @@ expect("crash" not in chat.log(), "a grain has crashed")
 chat = Chat("--fill", 150)
 expect_equal(chat.lobby("bob", "Watch")["unread"], 100)
 chat.drain()
+
+with contextlib.closing(sqlite3.connect("chat.db")) as store, store:
+    store.execute("UPDATE janus_entries SET value = substr(value, 2)")
+chat = Chat()
+expect_equal(chat.lobby("bob", "Search", word="goodbye", before=2**50), "StorageFailed")
+chat.drain()

@@ -173,8 +173,14 @@ public:
         }
     }
 
-    std::optional<Duration> on_end(IncarnationEnd const&) override
+    std::optional<Duration> on_end(IncarnationEnd const& end) override
     {
+        // A view that has met a damaged entry would only end the next incarnation too.
+        auto const* const storage = get_if<AskError::StorageFailed>(&end.error.value);
+        if (reading_ && storage != nullptr && storage->is_permanent.value) {
+            due_.front().reply.fail(end.error);
+            due_.pop_front();
+        }
         due_.splice(due_.end(), kept_);
         due_.splice(due_.end(), waiting_);
         for (AcceptedPoll& poll : std::exchange(due_, {})) {
