@@ -151,6 +151,9 @@ def check_damage():
     report = expect_output(complaint, *STATE, "verify", code=1)
     expect("2 intact, 0 unverified, 1 damaged" in report, report)
     expect(complaint in dump_to("rescued", code=1).stderr, "the dump lacks an entry silently")
+    expect_equal(ask("count small"), ["StorageFailed"])
+    run(*RESTORE, "all", "Channel", "small")
+    expect_equal(ask("count small"), ["120"])
     store.load("empty")
     expect("may lack" in attempt(*RESTORE, "rescued").stderr, "the restore does not warn")
     keys = [key for key, _ in get("small", "--limit", 200)["lines"]["entries"]]

@@ -136,8 +136,9 @@ bool BatchingStore::TableCall::try_add(StoredEntry entry, std::uint64_t checksum
 LoadResult BatchingStore::damaged_entry()
 {
     return {.row = {},
-            .failure = {"an entry of its table is damaged, because its checksum is wrong. Restore "
-                        "the store from a backup, or set or remove that entry.",
+            .failure = {"an entry of its table is damaged, because its checksum is wrong. `janusc "
+                        "state verify` names the table, and `janusc state restore FILE TYPE KEY` "
+                        "takes the grain from a dump.",
                         /*is_row_specific=*/true}};
 }
 
