@@ -30,7 +30,8 @@ run_seeds() { # PROGRAM SEEDS [OPTION...]
 command_sim() {
     local preset=clang seeds=1000 arguments=() options=() workload=()
     ! choose_build "${1:-}" || shift
-    if [[ ! "${1:-}" =~ ^(supervision|cluster|grains|transactions|tables|callers|membership)$ ]]; then
+    local names='supervision|cluster|grains|transactions|tables|callers|membership'
+    if [[ ! "${1:-}" =~ ^($names)$ ]]; then
         help_for sim >&2
         exit 2
     fi
