@@ -126,7 +126,9 @@ def check_count_reads_no_row():
         expect("Index Only Scan" in plan, plan)
     else:
         steps = [row[1] for row in sqlite3.connect("conduit.db").execute(explain)]
-        expect("Column" not in steps, steps)
+        # The search for unfilled rows comes first and runs once. The last loop is the count.
+        loop = " ".join(steps).rpartition("Rewind")[2]
+        expect("AggStep" in loop and "Column" not in loop, steps)
 
 
 server = Server().create().start() if sys.argv[1] == "postgresql" else None
