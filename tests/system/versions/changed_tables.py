@@ -72,7 +72,7 @@ expect(report.count("FAIL") == 1, report)
 with_edits = "votes: i64", "votes: i64, edits: i64 = 0"
 rehearse = "janusc", "test", "--seeds", 1, "--upgrade-from", "table"
 expect_output("the upgrade and the rollback passed", *rehearse, version("unset", with_edits))
-expect_output("the new version sets `Line.edits`", *rehearse,
+expect_output("the new version sets `channels.Line.edits`", *rehearse,
               version("set", with_edits, ("votes: 1", "votes: 1, edits: 2")), code=1)
 
 refused = attempt("janusc", "run", "--store", "map.db",
