@@ -639,9 +639,11 @@ private:
 
 bool is_query(Expr const& node)
 {
-    return as_intrinsic(node, Intrinsic::query) || as_intrinsic(node, Intrinsic::count) ||
-           (node.kind == ExprKind::call && !as<Call>(node).function->module &&
-            as<Call>(node).function->cpp_name.starts_with("janus::grain_key"));
+    if (node.kind == ExprKind::call && !as<Call>(node).function->module) {
+        std::string_view const name = as<Call>(node).function->cpp_name;
+        return name == "janus::grain_keys<>" || name == "janus::grain_key_tuples<>";
+    }
+    return as_intrinsic(node, Intrinsic::query) || as_intrinsic(node, Intrinsic::count);
 }
 
 /// Returns whether the arm can do nothing but reply, so that running it twice does no harm.
