@@ -52,7 +52,7 @@ struct SqliteClient {
     std::string indexes()
     {
         return sql("SELECT name FROM sqlite_master WHERE type = 'index'"
-                   " AND name GLOB 'janus_[0-9a-f]*' ORDER BY 1");
+                   " AND name GLOB 'janus_[0-9a-f][0-9a-f]??????_*' ORDER BY 1");
     }
 
     // Checks that a statement needs few steps. Reading 1,000 rows takes at least 3,000.
