@@ -191,7 +191,7 @@ private:
         (void)co_await asking;
     }
 
-    // These requests are no faults, so no caller may notice them. Both empty the grain's cache.
+    // These requests are not faults, so no caller may notice them. Both empty the grain's cache.
     void disturb(std::int64_t shelf)
     {
         if (plan_.nodes > 1 && ledger_.below(2) == 0) {
