@@ -238,6 +238,9 @@ function(janus_optimise_for_size name)
   if(TARGET janus_${name} AND CMAKE_BUILD_TYPE STREQUAL "Release")
     target_compile_options(janus_${name} PRIVATE -Os)
     set_source_files_properties(${arg_FAST} PROPERTIES COMPILE_OPTIONS -O2)
+    add_custom_command(TARGET janus_${name} POST_BUILD VERBATIM
+      COMMAND sh "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/keep_small_functions.sh" "${CMAKE_NM}"
+        "${CMAKE_OBJCOPY}" "${CMAKE_AR}" "$<TARGET_FILE:janus_${name}>" ${arg_FAST})
   endif()
 endfunction()
 

@@ -41,6 +41,8 @@ target_link_libraries(janus_runtime PUBLIC janus_all_components)
 # It precedes the components for the linker, so they contribute only their options and libraries.
 function(janus_add_internals target) # COMPONENT-TARGET...
   list(TRANSFORM ARGN REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE objects)
+  # The core comes first, so that no component that is optimised for size supplies shared templates.
+  list(REVERSE objects)
   add_library(${target} STATIC ${objects} $<TARGET_OBJECTS:janus_fmt>)
   set_target_properties(${target} PROPERTIES
     LINKER_LANGUAGE CXX ARCHIVE_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
