@@ -85,6 +85,35 @@ function(janus_precompile_for_generated target header)
     "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${target}.dir/cmake_pch.hxx.cxx")
 endfunction()
 
+# Sets `result` to the files that get compiled for the generated sources in the remaining arguments.
+# CMake's own unity build skips sources that have options, and would mix them with the user's. A
+# library keeps an object for each module, so that a program can take a module from another one.
+function(janus_combine_generated result target out_dir)
+  get_target_property(type "${target}" TYPE)
+  get_target_property(is_unity "${target}" UNITY_BUILD)
+  get_target_property(mode "${target}" UNITY_BUILD_MODE)
+  get_target_property(size "${target}" UNITY_BUILD_BATCH_SIZE)
+  set(${result} ${ARGN} PARENT_SCOPE)
+  if(NOT is_unity OR mode STREQUAL "GROUP" OR NOT type STREQUAL "EXECUTABLE")
+    return()
+  endif()
+  set_source_files_properties(${ARGN} PROPERTIES HEADER_FILE_ONLY ON)
+  set(batches "")
+  list(LENGTH ARGN count)
+  if(NOT size)
+    set(size ${count})
+  endif()
+  math(EXPR last "${count} - 1")
+  foreach(first RANGE 0 ${last} ${size})
+    list(SUBLIST ARGN ${first} ${size} batch)
+    list(JOIN batch "\"\n#include \"" text)
+    file(CONFIGURE OUTPUT "${out_dir}/unity_${first}.cpp" CONTENT "#include \"@text@\"\n" @ONLY)
+    list(APPEND batches "${out_dir}/unity_${first}.cpp")
+  endforeach()
+  target_sources("${target}" PRIVATE ${batches})
+  set(${result} ${batches} PARENT_SCOPE)
+endfunction()
+
 # Links an unoptimised executable with mold, because GNU ld takes longer than compiling an edited
 # module. A linker that the project has chosen is left alone.
 function(janus_link_quickly target)
@@ -323,14 +352,15 @@ ${target}_janus_generate.dir/compiler_depend.internal")
   target_include_directories("${target}" ${scope} "$<BUILD_INTERFACE:${arg_MODULE_ROOT}>")
   janus_add_native_code("${target}" ${scope} "${packages}")
   janus_link_libraries("${target}" ${scope} ${libraries})
-  set_source_files_properties(${units} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_LINTING ON)
+  janus_combine_generated(compiled "${target}" "${out_dir}" ${units})
+  set_source_files_properties(${compiled} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON SKIP_LINTING ON)
   # An actor need not use its parameters.
-  set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
+  set_property(SOURCE ${compiled} APPEND PROPERTY COMPILE_OPTIONS
     $<$<CXX_COMPILER_ID:Clang>:-Wno-unused-private-field>)
-  janus_set_generated_options(${units})
+  janus_set_generated_options(${compiled})
   # janus::core passes these options only to targets that CMake knows to be position-independent.
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS
+    set_property(SOURCE ${compiled} APPEND PROPERTY COMPILE_OPTIONS
       "-specs=${CMAKE_CURRENT_FUNCTION_LIST_DIR}/no_gnu_unique.specs"
       -Wno-unused-command-line-argument -Wno-unknown-warning-option)
   endif()
@@ -342,8 +372,8 @@ ${target}_janus_generate.dir/compiler_depend.internal")
     if(root_is_last)
       list(REVERSE maps)
     endif()
-    set_property(SOURCE ${units} APPEND PROPERTY COMPILE_OPTIONS ${maps})
-  else() # Only here, because a precompiled header would embed its absolute path.
+    set_property(SOURCE ${compiled} APPEND PROPERTY COMPILE_OPTIONS ${maps})
+  elseif(compiled STREQUAL units) # A precompiled header would embed its absolute path.
     # The larger header has the optional components too. With clang it also has instances of
     # templates, which take longer to precompile than they save in a few modules.
     set(header actor.hpp)

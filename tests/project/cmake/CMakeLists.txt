@@ -34,6 +34,7 @@ janus_add_cmake_test("components of a subproject" components.sh Ninja subproject
 janus_add_cmake_test("symbols of the components" symbols.sh Ninja)
 janus_add_cmake_test("exported symbols" exports.sh Ninja)
 janus_add_cmake_test("rebuild" rebuild.sh Ninja)
+janus_add_cmake_test("unity build" unity.sh Ninja)
 janus_add_cmake_test("module names" module_names.sh Ninja)
 janus_add_cmake_test("edits" ../../tools/driver/edits.py Ninja 3)
 janus_add_cmake_test("headers" headers.sh Ninja)
