@@ -38,11 +38,6 @@ std::string& bytes_of(ReplicaWrite& write)
     return write.bytes;
 }
 
-std::size_t size_of(StoreWrite const& write)
-{
-    return write.bytes.size() + (write.tables ? write.tables->bytes : 0);
-}
-
 template <class Write> void merge_write(Write& earlier, Write&& later)
 {
     if (later.appends) {
@@ -236,7 +231,7 @@ bool CommitQueue::is_full()
     LockGuard const guard(lock_);
     return is_retrying() || turns_ >= GrainThresholds::max_queued_turns() ||
            (next_ != nullptr && next_->commit.row &&
-            size_of(*next_->commit.row) >= GrainThresholds::max_queued_bytes());
+            size_with_entries(*next_->commit.row) >= GrainThresholds::max_queued_bytes());
 }
 
 std::uint64_t CommitQueue::etag() const

@@ -271,11 +271,6 @@ void recycle_request(BatchingStore::Request& request)
     }
 }
 
-std::size_t size_with_entries(StoreWrite const& write)
-{
-    return write.bytes.size() + (write.tables ? write.tables->bytes : 0);
-}
-
 } // namespace
 
 // libpq copies the writes of a batch into a buffer that never shrinks, and the time for sending

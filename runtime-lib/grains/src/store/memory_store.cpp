@@ -504,7 +504,9 @@ private:
         row.owner = owner;
         row.epoch = write.epoch;
         commit_to(row, write);
-        table_->tables.apply(write);
+        if (write.tables || retires_all_tables(write)) {
+            table_->tables.apply(write);
+        }
         bool const is_candidate = leaves_candidate(write);
         if (is_candidate) {
             table_->index(write.key, row);

@@ -48,6 +48,11 @@ inline bool retires_all_tables(StoreWrite const& write)
 {
     return write.erase || write.retires_tables;
 }
+/// Returns about the size in bytes of the write's state and entries, without its guests.
+inline std::size_t size_with_entries(StoreWrite const& write)
+{
+    return write.bytes.size() + (write.tables ? write.tables->bytes : 0);
+}
 /// Makes `later` also have the effect of `earlier` on the grain's tables.
 void merge_table_writes(StoreWrite& earlier, StoreWrite& later);
 
