@@ -91,20 +91,18 @@ std::string read_entries_sql(std::string_view direction)
                        direction);
 }
 
-// `spared` is the first entry beyond the limit, towards which a large value counts once for each of
-// its chunks. The next call begins there, and so does not pass the dead rows again. The command's
-// tag counts the entries, which costs half as much as RETURNING.
+// `spared` is the first key beyond the limit, towards which a large value counts once for each of
+// its chunks. The next call begins there, and so does not pass the dead rows again. Repeating a key
+// costs less than a running sum, and the command's tag counts the entries for half of RETURNING.
 constexpr char const* purge_entries_sql = R"(
     WITH retired AS (
         SELECT id, key AS low FROM janus_tables WHERE type = '' /*+AND bucket = ?*/
         ORDER BY key, tag LIMIT $2 /*-FOR UPDATE SKIP LOCKED*/),
     spared AS (
-        SELECT * FROM (
-            SELECT r.id, r.low, e.key, weight, sum(weight) OVER (ROWS UNBOUNDED PRECEDING) AS total
-            FROM retired r, LATERAL (
-                SELECT key, 1 + length(value) / 2000 AS weight FROM janus_entries
-                WHERE id = r.id AND key >= r.low /*+AND bucket = ?*/ ORDER BY key OFFSET 0) e) sums
-        WHERE total - weight >= $1::int8 LIMIT 1),
+        SELECT r.id, r.low, e.key || decode('00', 'hex') AS key FROM retired r, LATERAL (
+            SELECT key, generate_series(0, length(value) / 2000) FROM janus_entries
+            WHERE id = r.id AND key >= r.low /*+AND bucket = ?*/ ORDER BY key OFFSET 0) e
+        OFFSET $1::int8 - 1 LIMIT 1),
     ranges AS (
         SELECT r.id, r.low, CASE WHEN r.id = s.id THEN s.key END AS high
         FROM retired r LEFT JOIN spared s ON true
