@@ -260,7 +260,10 @@ void find_nonzero_fields(Type type, json::value const& value, std::set<std::stri
             if (part == nullptr) {
                 continue;
             }
-            if (member.has_nonzero_default || !std::ranges::contains(zeros, *part)) {
+            bool const is_zero = type.type_of(member).form() == Form::option
+                                     ? part->is_null()
+                                     : std::ranges::contains(zeros, *part);
+            if (member.has_nonzero_default || !is_zero) {
                 found.insert(fmt::format("{}.{}", sum.empty() ? type.name() : sum, member.name));
             }
             find_nonzero_fields(type.type_of(member), *part, found,
