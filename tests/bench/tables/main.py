@@ -11,6 +11,7 @@ import os
 import re
 import resource
 import statistics
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -222,7 +223,7 @@ def compare_sizes():
 def compare_growth():
     # The small table fits into the cache, so the last row compares the cache with the store.
     rows = [("append", "an append", 1.5), ("activation", "an activation", 1.5)]
-    rows += [("cold_page", "an uncached page", 1.5), ("page", "any page", None)]
+    rows += [("cold_page", "a page from the store", 1.5), ("page", "any page", None)]
 
     def microseconds(service, operation):
         return int(fetch(f"{service.url}/time/{FILLED}/{operation}/{options.samples}")) / 1000
@@ -234,6 +235,13 @@ def compare_growth():
             large.sql("CHECKPOINT")
         os.sync()
         with serve(large) as one, serve(small) as other:
+            # Both tables are compared in the kernel's cache, which the small one never leaves.
+            for file in large.files():
+                with open(file, "rb") as data:
+                    os.posix_fadvise(data.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+            title = f"{large.title}: us of a page in {options.large:,} that the kernel lacks"
+            print_row(title, round(microseconds(one, "cold_page")))
+            subprocess.run(["cat", *large.files()], stdout=subprocess.DEVNULL)
             for operation, title, target in rows:
                 measure = functools.partial(microseconds, operation=operation)
                 figures = take_turns(measure, one, other)

@@ -48,8 +48,11 @@ class SqliteStore:
                 connection.execute("PRAGMA journal_mode = WAL")
             return "|".join(map(str, connection.execute(statement).fetchone() or []))
 
+    def files(self):
+        return list(Path().glob(self.url + "*"))
+
     def size(self):
-        return sum(file.stat().st_size for file in Path().glob(self.url + "*"))
+        return sum(file.stat().st_size for file in self.files())
 
     def cpu_seconds(self, service):
         return cpu_seconds(service.nodes[0].pid)
@@ -60,7 +63,7 @@ class SqliteStore:
         return time.process_time() - before
 
     def remove(self):
-        for file in Path().glob(self.url + "*"):
+        for file in self.files():
             file.unlink()
 
 
@@ -72,6 +75,10 @@ class PostgresqlStore:
         database = postgresql.new_database()
         self.url = database.url
         self.sql = database.sql
+
+    def files(self):
+        number = self.sql("SELECT oid FROM pg_database WHERE datname = current_database()")
+        return list((self._postgresql.server.data / "base" / number).iterdir())
 
     def size(self):
         tables = "pg_class WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace"
