@@ -12,6 +12,7 @@
 
 #include <janus/encoding.hpp>
 #include <janus/url.hpp>
+#include <janus/values/text/characters.hpp>
 
 #include "values/utf8.hpp"
 
@@ -37,7 +38,6 @@ struct UriReference {
     std::optional<std::string> fragment;
 };
 
-constexpr std::string_view uri_letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 constexpr std::string_view uri_digits = "0123456789";
 constexpr std::string_view uri_hex_digits = "0123456789abcdefABCDEF";
 
@@ -53,7 +53,7 @@ bool has_only(std::string_view text, std::string_view set)
 
 bool is_letter_or_digit(char byte)
 {
-    return is_among(byte, uri_letters) || is_among(byte, uri_digits);
+    return characters::is_ascii_alphanumeric(static_cast<unsigned char>(byte));
 }
 
 // Returns whether the text has only `unreserved`, `sub-delims`, `pct-encoded` and `delimiters`.
@@ -73,7 +73,7 @@ bool is_component(std::string_view text, std::string_view delimiters)
 
 bool is_scheme(std::string_view text)
 {
-    return !text.empty() && is_among(text.front(), uri_letters) &&
+    return !text.empty() && characters::is_ascii_alphabetic(static_cast<unsigned char>(text[0])) &&
            std::ranges::all_of(
                text, [](char byte) { return is_letter_or_digit(byte) || is_among(byte, "+-."); });
 }
@@ -248,10 +248,13 @@ std::string percent_encoded(std::string_view text, Predicate needs_encoding)
 {
     constexpr std::string_view digits = "0123456789ABCDEF";
     std::string encoded;
+    encoded.reserve(text.size());
     for (char const byte : text) {
         if (needs_encoding(byte)) {
             auto const code = static_cast<unsigned char>(byte);
-            encoded += {'%', digits[code >> 4], digits[code & 0xF]};
+            encoded += '%';
+            encoded += digits[code >> 4];
+            encoded += digits[code & 0xF];
         } else {
             encoded += byte;
         }
@@ -270,7 +273,8 @@ std::string with_stray_characters_encoded(std::string_view text)
     std::size_t const path =
         has_authority ? std::min(text.find_first_of("/?#", delimiter + 2), text.size()) : 0;
     return std::string(text.substr(0, path)) + percent_encoded(text.substr(path), [](char byte) {
-               return is_beyond_ascii(byte) || is_among(byte, "\"<>[]^`{|}");
+               return !is_letter_or_digit(byte) &&
+                      (is_beyond_ascii(byte) || is_among(byte, "\"<>[]^`{|}"));
            });
 }
 
@@ -303,7 +307,7 @@ std::int64_t default_port(String const& scheme)
 
 Result<UriReference, DecodeError> read_reference(std::string_view text)
 {
-    auto const uri = parse_uri_reference(with_stray_characters_encoded(text));
+    auto uri = parse_uri_reference(with_stray_characters_encoded(text));
     if (!uri) {
         return url_error({}, "not a URL");
     }
@@ -317,12 +321,12 @@ Result<UriReference, DecodeError> read_reference(std::string_view text)
             return url_error("host", "not an IPv6 address");
         }
     }
-    return *uri;
+    return std::move(*uri);
 }
 
 Result<UriReference, DecodeError> read_absolute(std::string_view text)
 {
-    auto const uri = read_reference(text);
+    auto uri = read_reference(text);
     if (uri.is_ok() && !uri->scheme) {
         return url_error({}, "not a URL");
     }
@@ -386,6 +390,9 @@ String url_encode(String const& text)
 
 String url_decode(String const& text)
 {
+    if (!text.contains("%")) {
+        return text;
+    }
     std::string decoded;
     for (std::string_view rest = text; !rest.empty();) {
         unsigned char byte = 0;
