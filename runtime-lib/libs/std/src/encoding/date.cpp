@@ -1,10 +1,12 @@
 // Parses and formats dates in the forms of RFC 3339 and RFC 9110, and with `strftime` patterns.
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <clocale>
 #include <ctime>
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <janus/date.hpp>
@@ -51,7 +53,7 @@ public:
         if (leading_digits() < width) {
             return false;
         }
-        number = std::stoi(std::string(rest_.substr(0, width)));
+        std::from_chars(rest_.data(), rest_.data() + width, number);
         rest_.remove_prefix(width);
         return true;
     }
@@ -65,8 +67,7 @@ public:
         }
         rest_.remove_prefix(digits.size());
         digits.resize(6, '0');
-        microseconds = std::stoi(digits);
-        return true;
+        return DateScanner(digits).take_number(digits.size(), microseconds);
     }
 
     // Consumes one of `names`, and sets `position` to its index, counted from 1.
@@ -85,7 +86,8 @@ public:
 private:
     std::size_t leading_digits() const
     {
-        return std::min(rest_.find_first_not_of("0123456789"), rest_.size());
+        auto const is_digit = [](char byte) { return byte >= '0' && byte <= '9'; };
+        return static_cast<std::size_t>(std::ranges::find_if_not(rest_, is_digit) - rest_.begin());
     }
 
     std::string_view rest_;
@@ -183,8 +185,15 @@ std::size_t length_of_conversion(std::string_view text)
     return letter < text.size() && text[letter] != '\0' ? letter + 1 : 0;
 }
 
-// Returns the text for one conversion of `strftime`, in UTC.
-std::string convert_time(std::string const& conversion, std::time_t seconds)
+std::tm parts_in_utc(std::time_t seconds)
+{
+    std::tm parts{};
+    ::gmtime_r(&seconds, &parts);
+    return parts;
+}
+
+// Returns the text for one conversion of `strftime`. Both other arguments describe the same time.
+std::string convert_time(std::string const& conversion, std::time_t seconds, std::tm const& parts)
 {
     if (conversion.ends_with('s')) { // `strftime` would take the fields for a local time.
         std::size_t const digits = conversion.find_first_of("123456789");
@@ -192,8 +201,6 @@ std::string convert_time(std::string const& conversion, std::time_t seconds)
         return conversion.find('0') < digits ? fmt::format("{:0{}}", seconds, width)
                                              : fmt::format("{:{}}", seconds, width);
     }
-    std::tm parts{};
-    ::gmtime_r(&seconds, &parts);
     char text[1'024]; // enough for the largest width
     return {text, ::strftime_l(text, sizeof text, conversion.c_str(), &parts, plain_locale())};
 }
@@ -202,13 +209,14 @@ std::string convert_time(std::string const& conversion, std::time_t seconds)
 
 String date_format(Timestamp time, String const& pattern)
 {
+    std::tm const parts = parts_in_utc(time.seconds());
     std::string text;
     for (std::string_view rest = pattern.view(); !rest.empty();) {
         std::size_t const length = length_of_conversion(rest);
         if (length == 0) {
             text += rest.front();
         } else {
-            text += convert_time(std::string(rest.substr(0, length)), time.seconds());
+            text += convert_time(std::string(rest.substr(0, length)), time.seconds(), parts);
         }
         rest.remove_prefix(std::max<std::size_t>(length, 1));
     }
@@ -217,9 +225,13 @@ String date_format(Timestamp time, String const& pattern)
 
 String date_to_iso(Timestamp time)
 {
-    std::string fraction = fmt::format("{:06}", time.microsecond());
-    fraction.resize(fraction.ends_with("000") ? 3 : 6);
-    return date_format(time, fmt::format("%4Y-%m-%dT%H:%M:%S.{}Z", fraction));
+    std::tm const parts = parts_in_utc(time.seconds());
+    std::string text = fmt::format(FMT_COMPILE("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:06}"),
+                                   parts.tm_year + 1900, parts.tm_mon + 1, parts.tm_mday,
+                                   parts.tm_hour, parts.tm_min, parts.tm_sec, time.microsecond());
+    text.resize(text.size() - (text.ends_with("000") ? 3 : 0));
+    text += 'Z';
+    return text;
 }
 
 String date_to_http(Timestamp time)

@@ -40,6 +40,14 @@ TEST_CASE("time.parse reads what time.to_http writes for an early year", "[date]
     CHECK(in_utc(text.to_std()) == "0025-12-26T00:00:00.000Z");
 }
 
+TEST_CASE("time.to_iso writes every year as time.format does", "[date]")
+{
+    for (std::int64_t const year : {-32'767, -1, 0, 12'345}) {
+        janus::Timestamp const time = *janus::Timestamp::from_date(year, 2, 3, 4, 5, 6);
+        CHECK(janus::date_to_iso(time) == janus::date_format(time, "%4Y-%m-%dT%T.000Z"));
+    }
+}
+
 TEST_CASE("time.parse refuses a malformed RFC 3339 date", "[date]")
 {
     check_refused({"", "25-12-26", "1-2-3", "2026-1-02", "2026-01-2", "02026-01-02", "2026-01"});
