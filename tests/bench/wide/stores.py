@@ -110,7 +110,8 @@ class Postgres(Sqlite):
         return str(self._server.new_database().url)
 
     def server_seconds(self) -> float:
-        return float(self._server.usage(None).cpu_seconds)
+        # A reading misses a backend that ends in the middle of it.
+        return max(float(self._server.usage(None).cpu_seconds) for _ in range(2))
 
     def shell(self, database: str) -> Command:
         return ["psql", "-XqAt", "-v", "ON_ERROR_STOP=1", database]
