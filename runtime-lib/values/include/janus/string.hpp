@@ -187,7 +187,7 @@ public:
     /// Returns a copy.
     String to_string() const { return *this; }
 
-    /// Appends `tail`, in place if no copy shares the buffer.
+    /// Appends `tail`, in place unless the buffer is full or a copy has appended to it.
     String& operator+=(std::string_view tail);
     friend String operator+(String&& head, String const& tail) { return std::move(head += tail); }
     friend String operator+(String&& head, std::string_view tail)

@@ -28,6 +28,8 @@ namespace janus {
 struct String::Buffer {
     std::atomic<std::size_t> count{1};
     std::size_t capacity = 0;
+    // The text beyond this offset belongs to no string. Only appending sets it below `capacity`.
+    std::atomic<std::size_t> used{0};
 
     char* text() { return reinterpret_cast<char*>(this + 1); }
 
@@ -39,6 +41,7 @@ struct String::Buffer {
         void* const memory = detail::allocate_value(sizeof(Buffer) + capacity);
         Buffer* const made = new (memory) Buffer;
         made->capacity = capacity;
+        made->used.store(capacity, std::memory_order_relaxed);
         return made;
     }
 };
@@ -101,24 +104,30 @@ void String::release() noexcept
     }
 }
 
-// Appends in place if no other string shares the buffer, so that `s = move(s) + t` in a loop takes
-// amortized time in proportion to `t`.
+// Appends in place if no other string uses the bytes after this one, so that `s = s + t` in a loop
+// takes amortized time in proportion to `t`, even while copies of `s` exist.
 String& String::operator+=(std::string_view tail)
 {
-    if (tail.empty()) {
-        return *this;
-    }
     std::string_view const head = view();
     std::size_t const size = head.size() + tail.size();
     if (size <= inline_capacity && !is_shared()) {
-        std::memmove(bytes_ + head.size(), tail.data(), tail.size());
+        std::char_traits<char>::move(bytes_ + head.size(), tail.data(), tail.size());
         set_inline_size(size);
         return *this;
     }
     if (is_shared()) {
         Buffer* const held = buffer();
-        if (held->capacity >= stored<std::uint32_t>(offset_at) + size &&
-            held->count.load(std::memory_order_acquire) == 1) {
+        std::size_t end = stored<std::uint32_t>(offset_at) + head.size();
+        std::size_t const new_end = end + tail.size();
+        bool const is_alone = held->count.load(std::memory_order_acquire) == 1;
+        if (is_alone) {
+            held->used.store(std::min(new_end, held->capacity), std::memory_order_relaxed);
+        }
+        if (tail.empty()) {
+            return *this;
+        }
+        if (held->capacity >= new_end &&
+            (is_alone || held->used.compare_exchange_strong(end, new_end))) {
             std::memmove(stored<char*>(0) + head.size(), tail.data(), tail.size());
             std::memcpy(bytes_ + size_at, &size, sizeof size);
             return *this;
@@ -130,6 +139,7 @@ String& String::operator+=(std::string_view tail)
     if (is_shared()) {
         release();
     }
+    made->used.store(size, std::memory_order_relaxed);
     adopt(made, size);
     return *this;
 }
