@@ -298,9 +298,16 @@ void add_other_documents(Samples& samples)
     std::array<std::uint32_t, 2> const path{1, 2};
     std::string operations;
     append_replace(operations, path, counted_field(2, "field"));
-    append_put(operations, path, 3, "element");
-    append_remove(operations, path, 4);
+    std::array const steps{field_step(1), field_step(2)};
+    append_operation(operations, steps, ChangeOperation::put, 3, "element");
+    append_operation(operations, steps, ChangeOperation::remove, 4);
     samples.add("change", change_of(operations, false) + change_of(operations, true));
+    std::array const edit_steps{field_step(1), element_step(-2), field_step(3, true)};
+    std::string edits;
+    append_operation(edits, steps, ChangeOperation::open_gap, 5);
+    append_operation(edits, steps, ChangeOperation::close_gap, 6);
+    append_operation(edits, edit_steps, ChangeOperation::append, 0, "text");
+    samples.add("change-with-edits", change_of(edits, false));
     samples.add("layout-trailer", layout_trailer("layout"));
 }
 

@@ -161,9 +161,7 @@ TEST_CASE("an active grain holds its state twice at most, and an idle one once",
             CHECK(copies_after(shape, command, "", janus::seconds(1)) < 2.2);
             CHECK(copies_after(shape, command, "", janus::seconds(11)) < 1.2);
         }
-        // An option has one copy to find its changes, and another for undoing the turn.
-        CHECK(copies_after(shape, add_line, "key", janus::seconds(1)) <
-              (shape == option ? 3.25 : 2.2));
+        CHECK(copies_after(shape, add_line, "key", janus::seconds(1)) < 2.2);
         CHECK(copies_after(shape, add_line, "key", janus::seconds(11)) < 1.2);
     }
 }

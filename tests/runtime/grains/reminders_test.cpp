@@ -37,7 +37,11 @@ struct Scheduler final : LiveState {
         work_bytes += bytes.size();
         return bytes;
     }
-    void show(StateParts& parts) override { reminders.show(parts); }
+    void show(StateParts& parts) override
+    {
+        parts.owner = StateParts::Owner::runtime;
+        reminders.show(parts);
+    }
     janus::UnknownFields const& unknown_fields() override { return unknown; }
     bool begins_turns_unchanged() const override { return true; }
 
@@ -114,9 +118,11 @@ TEST_CASE("after any changes the row has the reminders in their order", "[grain]
             grain.commit();
             grain.stored.prepare_roll_back(grain);
             grain.reminders.forget(one.name);
-            grain.stored.roll_back(grain, [&](std::string_view written) {
+            grain.stored.roll_back(grain, {}, [&](std::string_view written, UndoScope scope) {
                 janus::StateReader reader{written};
-                grain.reminders.read(reader);
+                if (scope != UndoScope::nothing) {
+                    grain.reminders.read(reader);
+                }
             });
             REQUIRE(bytes_of(grain.load()) == bytes_of(grain.reminders));
         } else if (choice < 20) {

@@ -2,11 +2,13 @@
 
 #include <catch2.hpp>
 
+#include <janus/box.hpp>
 #include <janus/codec.hpp>
 #include <janus/priority_queue.hpp>
 #include <janus/sorted_map.hpp>
 
 #include "codec/change_log.hpp"
+#include "codec/encoded_fields.hpp"
 #include "codec/unknown_field_keeper.hpp"
 #include "commit/grain_state.hpp"
 #include "sim/seeded_random.hpp"
@@ -51,9 +53,11 @@ public:
     State values;
     janus::StoreRow row;
     std::size_t encodings = 0;
+    std::size_t decodings = 0;
     std::size_t appends = 0;
     std::size_t min_state_bytes = 0;
     std::size_t max_bytes = SIZE_MAX;
+    bool has_format_9 = true;
 
     Kept() { wake(); }
 
@@ -73,9 +77,15 @@ public:
             stored_.trim();
         }
     }
-    void roll_back()
+    void roll_back(UndoScope least = UndoScope::nothing)
     {
-        stored_.roll_back(*this, [this](std::string_view bytes) { read(bytes); });
+        stored_.has_changed(*this, Moment::mid_turn);
+        stored_.roll_back(*this, least, [this](std::string_view bytes, UndoScope scope) {
+            if (scope == UndoScope::everything) {
+                ++decodings;
+                read(bytes);
+            }
+        });
     }
     // Commits the state if it has changed, and returns the number of bytes written.
     std::size_t commit(Moment moment = Moment::at_rest)
@@ -103,6 +113,7 @@ public:
     }
     void show(StateParts& parts) override { values.serialize(parts, 0); }
     bool begins_turns_unchanged() const override { return true; }
+    bool may_store_edits() const override { return has_format_9; }
     janus::UnknownFields const& unknown_fields() override
     {
         if (unknown_.limits_changes()) {
@@ -190,7 +201,7 @@ void run_turn(Kept<State>& grain, State& copy, SeededRandom& random, std::uint64
     if (choice == 1) {
         grain.wake();
     } else if (choice % 8 == 2) {
-        grain.roll_back();
+        grain.roll_back(choice == 10 ? UndoScope::everything : UndoScope::nothing);
         REQUIRE(grain.encoded() == before);
     }
     grain.commit(choice > 60 ? Moment::mid_turn : Moment::at_rest);
@@ -386,7 +397,8 @@ TEST_CASE("a rollback is exact, and the next commit costs what has changed", "[g
                 grain.idle();
             }
             grain.begin_turn();
-            n % 5 == 0 ? void(grain.values = {}) : remove(grain.values, 300);
+            remove(grain.values, 300);
+            add(grain.values, 1'001);
             grain.roll_back();
             REQUIRE(grain.encoded() == before);
             REQUIRE(grain.commit() == 0);
@@ -394,6 +406,7 @@ TEST_CASE("a rollback is exact, and the next commit costs what has changed", "[g
             add(grain.values, 99 - 2 * n);
             REQUIRE(grain.commit() < 120);
         }
+        CHECK(grain.decodings == 0);
         std::string const last = grain.encoded();
         grain.wake();
         CHECK(grain.encoded() == last);
@@ -422,6 +435,255 @@ TEST_CASE("a rollback is exact, and the next commit costs what has changed", "[g
         });
 }
 
+// -- values inside other values
+
+// Counts how often a value is encoded, decoded or looked into.
+struct Item {
+    static inline std::size_t visits = 0;
+
+    std::int64_t number = 0;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        ++visits;
+        archive& make_nvp("number", number);
+    }
+};
+using Items = janus::List<Item>;
+
+struct Group {
+    Items items;
+    String log;
+    janus::Bytes bytes;
+    janus::Set<std::int64_t> set;
+    janus::SortedMap<std::int64_t, std::int64_t> sorted;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& make_nvp("items", items) & make_nvp("log", log) & make_nvp("bytes", bytes);
+        archive& make_nvp("set", set) & make_nvp("sorted", sorted);
+    }
+};
+
+Group group_of(std::int64_t size)
+{
+    Group group{Items::filled({}, size), String("line").repeat(size * 2), {}, {}, {}};
+    group.bytes = group.log.repeat(2).bytes();
+    for (std::int64_t n = 0; n < size; n += 16) {
+        group.set.insert(n);
+        group.sorted.set(n, n);
+    }
+    return group;
+}
+
+struct Nested {
+    std::int64_t counter = 0;
+    Group plain;
+    janus::Option<Group> option;
+    janus::Result<Group, String> variant = Group();
+    janus::Option<janus::Box<Group>> box;
+    janus::HashMap<std::int64_t, Group> map;
+    janus::SortedMap<std::int64_t, Group> sorted;
+    janus::List<janus::Option<Group>> list;
+    janus::Deque<Group> deque;
+    janus::Deque<Item> queue;
+    template <class Archive> void serialize(Archive& archive, unsigned)
+    {
+        archive& make_nvp("counter", counter) & make_nvp("plain", plain);
+        archive& make_nvp("option", option) & make_nvp("variant", variant) & make_nvp("box", box);
+        archive& make_nvp("map", map) & make_nvp("sorted", sorted) & make_nvp("list", list);
+        archive& make_nvp("deque", deque) & make_nvp("queue", queue);
+    }
+};
+
+Nested nested_of(std::int64_t size)
+{
+    Group const group = group_of(size);
+    Nested made{0, group, group, group, janus::Box<Group>(group), {}, {}, {}, {}, {}};
+    for (std::int64_t n = 0; n < 2; ++n) {
+        made.map.set(n, group);
+        made.sorted.set(n, group);
+        made.list.push(group);
+        made.deque.push_back(group);
+    }
+    made.queue = janus::Deque<Item>::from(group.items);
+    return made;
+}
+
+using Place = std::function<Group*(Nested&, std::int64_t)>;
+std::vector<Place> const places{
+    [](Nested& v, std::int64_t) { return &v.plain; },
+    [](Nested& v, std::int64_t) { return v.option ? &*v.option : nullptr; },
+    [](Nested& v, std::int64_t) { return v.variant.is_ok() ? &*v.variant : nullptr; },
+    [](Nested& v, std::int64_t n) { return v.map.contains(n) ? &v.map[n] : nullptr; },
+    [](Nested& v, std::int64_t n) { return v.sorted.contains(n) ? &v.sorted[n] : nullptr; },
+    [](Nested& v, std::int64_t n) { return n < v.list.len() && v.list[n] ? &*v.list[n] : nullptr; },
+    [](Nested& v, std::int64_t n) { return n < v.deque.len() ? &v.deque[n] : nullptr; },
+};
+
+// Each of these changes one element or appends a little. `n` is not negative.
+std::vector<std::function<void(Group&, std::int64_t)>> const small_changes{
+    [](Group& g, std::int64_t n) { g.items.push({n}); },
+    [](Group& g, std::int64_t n) { g.items.insert(0, {n}); },
+    [](Group& g, std::int64_t n) { g.items.insert(n % (g.items.len() + 1), {n}); },
+    [](Group& g, std::int64_t n) { g.items.insert(g.items.len(), {n}); },
+    [](Group& g, std::int64_t) { g.items.is_empty() ? Item() : g.items.remove(0); },
+    [](Group& g, std::int64_t) { g.items.is_empty() ? Item() : g.items.remove(g.items.len() - 1); },
+    [](Group& g, std::int64_t n) {
+        g.items.is_empty() ? Item() : g.items.remove(n % g.items.len());
+    },
+    [](Group& g, std::int64_t n) { g.items.is_empty() ? 0 : ++g.items[n % g.items.len()].number; },
+    [](Group& g, std::int64_t n) {
+        g.items.retain([at = n % (g.items.len() + 1)](Item const&) mutable { return at-- != 0; });
+    },
+    [](Group& g, std::int64_t n) { g.log = g.log + janus::to_text(n); },
+    [](Group& g, std::int64_t n) { g.bytes.append(janus::to_text(n).bytes()); },
+    [](Group& g, std::int64_t n) { g.set.remove(n % 64) || g.set.insert(n % 64); },
+    [](Group& g, std::int64_t n) { g.sorted.remove(n % 64) ? void() : g.sorted.set(n % 64, n); },
+};
+
+void change(Nested& v, Nested& copy, SeededRandom& random)
+{
+    auto const below = [&](std::size_t end) { return (random.next() >> 20) % end; };
+    auto const n = static_cast<std::int64_t>(below(3));
+    Group* const group = places[below(places.size())](v, n);
+    if (group != nullptr && below(6) != 0) {
+        for (std::size_t count = 1 + below(2) * below(8); count > 0; --count) {
+            auto const number = static_cast<std::int64_t>(below(2) == 0 ? below(4) : below(1'000));
+            small_changes[below(small_changes.size())](*group, number);
+        }
+        return;
+    }
+    Group const other = group != nullptr && below(2) == 0 ? *group : group_of(n == 0 ? 3 : 260);
+    std::function<void()> const ways[] = {
+        [&] { ++v.counter; },
+        [&] { group ? void(*group = other) : void(); },
+        [&] { group ? std::swap(*group, v.plain) : void(); },
+        [&] { group ? void(group->log = group->log.substring(group->log.len() / 4)) : void(); },
+        [&] { group&& n < group->bytes.len() ? ++group->bytes[n] : 0; },
+        [&] { v.option = n == 0 ? janus::Option<Group>() : other; },
+        [&] { n == 0 ? v.variant = janus::failure(String("no")) : v.variant = other; },
+        [&] { v.box ? (*v.box)->items.push({n}) : void(v.box = janus::Box<Group>(other)); },
+        [&] { v.map.remove(n) ? void() : v.map.set(n, other); },
+        [&] { v.sorted.remove(n) ? void() : v.sorted.set(n, other); },
+        [&] { v.list.insert(std::min(n, v.list.len()), n == 2 ? janus::Option<Group>() : other); },
+        [&] { n < v.list.len() ? void(v.list.remove(n)) : void(); },
+        [&] { v.list.truncate(n + 2); },
+        [&] { v.deque.len() > 3 ? void(v.deque.pop_back()) : v.deque.push_front(other); },
+        [&] { v.deque.retain([at = n](Group const&) mutable { return at-- != 0; }); },
+        [&] { copy = v; },
+        [&] { n == 0 ? void(v = copy) : small_changes[9](copy.plain, n); },
+    };
+    ways[below(std::size(ways))]();
+}
+
+// Returns whether release 0.2.0 knows all operations of a change.
+bool has_format_8(std::string_view change)
+{
+    ByteCursor from(FieldCursor(change).next()->content->substr(1));
+    while (!from.at_end()) {
+        for (auto depth = from.varint(); depth > 0; --depth) {
+            from.varint();
+        }
+        auto const code = from.varint();
+        code == 0 ? 0 : from.varint();
+        code == 2 ? "" : from.counted();
+        if (code > 2) {
+            return false;
+        }
+    }
+    return true;
+}
+
+TEST_CASE("after any changes and undos the store has the nested values", "[grain][changes]")
+{
+    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+        SeededRandom random(mixed(seed));
+        Kept<Nested> grain;
+        Kept<Nested> restarted;
+        grain.has_format_9 = seed % 3 != 0;
+        Nested copy = grain.values = nested_of(260);
+        grain.commit();
+        for (int turn = 0; turn < 150; ++turn) {
+            std::uint64_t const choice = (random.next() >> 32) % 100;
+            CAPTURE(seed, turn, choice);
+            std::size_t const appends = grain.appends;
+            std::size_t const size = grain.row.bytes.size();
+            run_turn(grain, copy, random, turn % 3 == 0 ? 18 : choice);
+            restarted.row = grain.row;
+            restarted.wake();
+            REQUIRE((restarted.encoded() == grain.encoded()));
+            REQUIRE((grain.has_format_9 || grain.appends == appends ||
+                     has_format_8(std::string_view(grain.row.bytes).substr(size))));
+        }
+        CHECK(grain.appends > 40);
+    }
+}
+
+TEST_CASE("a small change and its undo cost the same in a larger state", "[grain][changes]")
+{
+    // Returns the most bytes that one commit has written, and the visits of one turn.
+    auto const cost_at = [](std::int64_t size) {
+        Kept<Nested> grain;
+        grain.values = nested_of(size);
+        grain.commit();
+        grain.begin_turn();
+        grain.encodings = 0;
+        std::pair<std::size_t, std::size_t> most;
+        auto const measure = [&](auto change) {
+            Item::visits = 0;
+            grain.begin_turn();
+            change();
+            grain.roll_back();
+            REQUIRE(grain.commit() == 0);
+            change();
+            most = {std::max(most.first, grain.commit()), std::max(most.second, Item::visits)};
+        };
+        for (Place const& place : places) {
+            for (auto const& change : small_changes) {
+                measure([&] { change(*place(grain.values, 1), 200); });
+            }
+        }
+        measure([&] { ++grain.values.counter; });
+        measure([&] {
+            grain.values.queue.retain([at = 9](Item const&) mutable { return at-- != 0; });
+        });
+        measure([&] { grain.values.list.insert(1, Group()); });
+        measure([&] { grain.values.list[2]->items.pop(); });
+        CHECK((grain.encodings == 0 && grain.decodings == 0));
+        std::string const last = grain.encoded();
+        grain.wake();
+        CHECK((grain.encoded() == last));
+        return most;
+    };
+    for (std::int64_t const size : {600, 6'000}) {
+        auto const [bytes, visits] = cost_at(size);
+        CHECK(bytes < 100);
+        CHECK(visits < 10);
+    }
+}
+
+TEST_CASE("many insertions and removals anywhere in a list are folded", "[grain][changes]")
+{
+    SeededRandom random(mixed(1));
+    Kept<Values> grain;
+    grain.values.ballast = String("x").repeat(400'000);
+    grain.values.list = Numbers::filled(0, 9'000);
+    std::vector<std::int64_t> model(9'000);
+    grain.commit();
+    for (std::int64_t n = 1; n <= 3'000; ++n) {
+        auto const at = static_cast<std::int64_t>((random.next() >> 20) % (n % 2 ? 300 : 7'000));
+        grain.begin_turn();
+        n % 5 < 2 ? void(grain.values.list.remove(at)) : grain.values.list.insert(at, n);
+        if (n % 7 == 0) {
+            grain.roll_back();
+        } else {
+            n % 5 < 2 ? model.erase(model.begin() + at) : model.insert(model.begin() + at, n);
+        }
+        grain.commit();
+    }
+    CHECK(std::ranges::equal(grain.values.list, model));
+    CHECK((grain.is_stored() && grain.appends > 2'500));
+}
+
 TEST_CASE("unknown fields stay with entries that are stored out of order", "[grain][changes]")
 {
     Kept<Ordered<Inner>> newer;
@@ -447,7 +709,8 @@ TEST_CASE("any damaged byte and any lost change is noticed", "[grain][changes]")
     grain.values.ballast = String("x").repeat(1'000);
     for (std::int64_t n = 0; n < 6; ++n) {
         grain.values.deque.push_back(n);
-        grain.values.inner.list.push(n);
+        grain.values.inner.list.insert(n / 2, n);
+        grain.values.ballast += "y";
         grain.commit();
     }
     REQUIRE(grain.appends == 5);

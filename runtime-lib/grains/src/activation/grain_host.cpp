@@ -441,6 +441,8 @@ Store& GrainHost::store()
                                  "Choose another engine with --store.");
             }
         }
+        // Edits share their format with tables, so release 0.2.0 opens no store that has any.
+        may_store_edits = features.tables != nullptr && features.tables->may_have_tables();
         // Loading or rewriting a state takes up to five times its size.
         max_state_bytes = std::min(features.max_state_bytes,
                                    static_cast<std::size_t>(runtime_.memory_limit_bytes) / 8);

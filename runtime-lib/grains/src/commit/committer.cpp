@@ -195,7 +195,7 @@ void begin_commit_span(GrainContext const& grain, Commit& commit)
 Committer::Committer(GrainContext const& grain, GrainState& state, GrainParts const& parts)
     : grain_(grain), state_(state), parts_(parts), session_(parts.find<GrainSession>())
 {
-    state.max_bytes = &grain.storage().max_state_bytes;
+    state.storage = &grain.storage();
     state.is_workflow = grain.type().part_code != nullptr;
     if (session_ != nullptr) {
         session_->attach(state);

@@ -35,6 +35,7 @@ public:
     std::atomic<std::size_t> committing_grains{0};      ///< Those whose CommitQueue is open.
     std::atomic<bool> commits_every_turn{false};        ///< See `save_lazy_grains`.
     std::atomic<std::size_t> max_state_bytes{SIZE_MAX}; ///< See `StoreFeatures`.
+    std::atomic<bool> may_store_edits{false};           ///< See `LiveState`.
     /// `StoreFeatures::lock_term`, or null in a cluster, whose leases serve that purpose.
     std::atomic<std::atomic<std::uint32_t> const*> lock_term{nullptr};
     StateObserver* state_observer = nullptr; ///< Null outside tests and simulations.

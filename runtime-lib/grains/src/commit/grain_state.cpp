@@ -12,6 +12,7 @@
 #include <janus/error.hpp>
 
 #include "codec/change_log.hpp"
+#include "commit/grain_context.hpp"
 #include "schema/state_types.hpp"
 #include "store/hashes.hpp"
 #include "values/assertion.hpp"
@@ -71,8 +72,23 @@ void StoredState::drop_copy()
 {
     copy_ = Copy::dropped;
     std::string().swap(snapshot_);
-    std::string().swap(log_->changes);
-    log_->numbers.clear();
+    std::string().swap(log_->unapplied);
+    log_->copy.reset();
+    log_->bytes_of_copy.clear();
+}
+
+EncodedValue& StoredState::copy_of_baseline()
+{
+    JANUS_ASSERT(copy_ != Copy::dropped);
+    if (!log_->copy) {
+        log_->copy.emplace(log_->bytes_of_copy.emplace_front(std::exchange(snapshot_, {})));
+    }
+    if (!log_->unapplied.empty()) {
+        bool const is_applied = log_->copy->try_apply(
+            log_->bytes_of_copy.emplace_front(std::exchange(log_->unapplied, {})));
+        JANUS_ASSERT(is_applied);
+    }
+    return *log_->copy;
 }
 
 // Makes the present state the baseline of a large state's next change. The state must equal what is
@@ -86,6 +102,9 @@ void StoredState::advance_baseline(LiveState& state, Moment moment)
         log_ = std::make_unique<Log>();
     } else if (!std::exchange(log_->is_open, false)) {
         return;
+    }
+    if (copy_ != Copy::dropped) {
+        log_->unapplied += log_->written;
     }
     std::string().swap(log_->written);
     log_->baseline.advance(state);
@@ -148,9 +167,6 @@ void StoredState::write(LiveState& state, Moment moment, StoreWrite& write, Stat
     write.appends = may_append(next_.size(), size) && !(next_.empty() && log_->is_open);
     if (write.appends) {
         bytes = change_of(next_, std::exchange(log_->is_open, true));
-        if (copy_ != Copy::dropped) {
-            log_->changes += bytes;
-        }
         ++log_->count;
         log_->bytes += bytes.size();
         log_->written = std::exchange(next_, {});
@@ -225,12 +241,13 @@ void StoredState::prepare_roll_back(LiveState& state)
         if (snapshot_.size() < GrainThresholds::huge_state_bytes()) {
             snapshot_.shrink_to_fit(); // the spare room of a huge one is never touched
         }
+        copy_ = Copy::for_undo;
         // The change after an open one would supersede operations that the new copy includes.
-        if (auto const operations = log_ != nullptr && !log_->is_open
-                                        ? log_->baseline.number_elements(state, log_->numbers)
-                                        : std::nullopt) {
-            log_->changes = change_of(*operations, false);
-        } else {
+        if (log_ == nullptr || log_->is_open ||
+            !log_->baseline.try_number_elements(state, copy_of_baseline())) {
+            if (log_ != nullptr && log_->copy) {
+                snapshot_ = std::move(log_->bytes_of_copy.front());
+            }
             log_ = nullptr;
             checksum_ = 0;
         }
@@ -248,30 +265,28 @@ void StoredState::trim()
     }
 }
 
-void StoredState::roll_back(LiveState& state, std::function<void(std::string_view)> const& decode)
+void StoredState::roll_back(LiveState& state, UndoScope scope, DecodeFields const& decode)
 {
     next_.clear();
     if (log_ == nullptr || log_->is_open) {
-        decode(rewind());
-        return;
+        decode(rewind(), UndoScope::everything);
+    } else {
+        log_->baseline.undo(state, copy_of_baseline(), scope, decode);
     }
-    JANUS_ASSERT(copy_ != Copy::dropped);
-    std::string folded = snapshot_ + log_->changes;
-    ElementNumbers numbers = log_->numbers;
-    fold_changes(folded, nullptr, &numbers);
-    decode(folded);
-    log_->baseline.restart_journals(state, folded, numbers);
 }
 
 std::string const& StoredState::rewind()
 {
     JANUS_ASSERT(copy_ != Copy::dropped);
-    if (auto const log = std::move(log_); log != nullptr && !log->changes.empty()) {
-        fold_changes(snapshot_ += log->changes, nullptr,
-                     log->numbers.empty() ? nullptr : &log->numbers);
+    if (log_ != nullptr && (log_->copy || log_->count != 0)) {
+        log_->unapplied += log_->written;
+        EncodedValue const& copy = copy_of_baseline();
+        snapshot_.reserve(size_ + log_->bytes);
+        copy.try_write_content(snapshot_);
         size_ = snapshot_.size();
         checksum_ = 0;
     }
+    log_ = nullptr;
     return snapshot_;
 }
 
@@ -382,8 +397,15 @@ void GrainState::show(StateParts& parts)
 {
     object->show(parts);
     for (auto const& field : hidden) {
+        using enum StateParts::Owner;
+        parts.owner = field->is_bookkeeping() ? bookkeeping : runtime;
         field->show(parts);
     }
+}
+
+bool GrainState::may_store_edits() const
+{
+    return storage != nullptr && storage->may_store_edits.load(std::memory_order_relaxed);
 }
 
 bool GrainState::has_changed(Moment moment)
@@ -416,7 +438,8 @@ StateSize GrainState::size() const
     for (auto const& field : hidden) {
         bytes += field->min_bytes();
     }
-    return {bytes, max_bytes != nullptr ? max_bytes->load(std::memory_order_relaxed) : SIZE_MAX};
+    return {bytes, storage != nullptr ? storage->max_state_bytes.load(std::memory_order_relaxed)
+                                      : SIZE_MAX};
 }
 
 // The changes that followed an `erase` replace the row instead of leaving it erased.
@@ -532,13 +555,21 @@ std::string_view GrainState::layout() const
 
 void GrainState::roll_back()
 {
+    // Only a decoding of the whole state brings unknown fields back.
+    bool const is_partial = !erased_ && !is_workflow && !unknown.limits_changes();
     if (auto const erased = std::move(erased_)) {
         unstored_values = erased->unstored_before;
     }
-    row.contents.roll_back(*this, [this](std::string_view written) {
+    auto const decode = [this](std::string_view written, UndoScope scope) {
         StateReader reader(written);
         for (auto const& field : hidden) {
-            field->roll_back(reader);
+            // A field that is empty, or ignores the reader, may still have changes to discard.
+            if (scope != UndoScope::nothing || field->is_bookkeeping() || field->is_empty()) {
+                field->roll_back(reader);
+            }
+        }
+        if (scope != UndoScope::everything) {
+            return;
         }
         object->decode(reader);
         if (reader.failed()) {
@@ -546,7 +577,8 @@ void GrainState::roll_back()
                 Error("StorageFailed", String("a turn cannot be undone: " + reader.reason())));
         }
         keep_unknown_fields(reader);
-    });
+    };
+    row.contents.roll_back(*this, is_partial ? UndoScope::nothing : UndoScope::everything, decode);
     must_write_ = false;
     note_unstored_fields();
 }

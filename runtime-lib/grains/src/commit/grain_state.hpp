@@ -4,7 +4,6 @@
 // prepares the next write. Only the grain's turns use these classes.
 
 #include <algorithm>
-#include <atomic>
 #include <cstdint>
 #include <forward_list>
 #include <functional>
@@ -17,7 +16,7 @@
 #include <janus/detail/grain/grain_base.hpp>
 #include <janus/store.hpp>
 
-#include "codec/change_log.hpp"
+#include "codec/baseline.hpp"
 #include "codec/unknown_field_keeper.hpp"
 #include "commit/ranks.hpp"
 #include "store/grain_thresholds.hpp"
@@ -25,6 +24,7 @@
 namespace janus::detail {
 
 class GrainContext;
+class GrainStorage;
 struct Commit;
 struct StateTypes;
 
@@ -155,8 +155,9 @@ struct StateSize {
 /// outweigh the snapshot (decision 74). Every write is assumed to succeed, because it is repeated
 /// until it does, and a permanent failure ends the incarnation.
 ///
-/// A copy of the stored bytes serves to find changes until there is a baseline, and to undo a turn.
-/// A large state drops that copy, and `prepare_roll_back` encodes it again when it is needed.
+/// A copy of the stored bytes serves to find changes until there is a baseline, and has the values
+/// that an undo restores. A large state drops that copy, and `prepare_roll_back` encodes it again
+/// when it is needed.
 class StoredState {
 public:
     /// Folds the row's changes into one snapshot. Returns false if the row is damaged.
@@ -206,9 +207,9 @@ public:
     void prepare_roll_back(LiveState& state);
     /// Returns about how much memory `prepare_roll_back` would take.
     std::size_t missing_copy_bytes() const { return copy_ == Copy::dropped ? size_ : 0; }
-    /// Calls `decode`, which must replace the state, with the last stored state as one snapshot.
-    /// The next write may still be a change. No references into the state may exist.
-    void roll_back(LiveState& state, std::function<void(std::string_view)> const& decode);
+    /// Returns the state to the last write; see `Baseline::undo`. The next write may still be a
+    /// change. No references into the state may exist.
+    void roll_back(LiveState& state, UndoScope scope, DecodeFields const& decode);
 
     /// Returns about how much memory `trim` would free.
     std::size_t trimmable_bytes() const
@@ -221,7 +222,7 @@ public:
     void trim();
 
 private:
-    // Says why `snapshot_` and `Log::changes` hold the stored bytes.
+    // Says why `snapshot_` or `Log::copy` holds the stored bytes.
     enum class Copy : std::uint8_t {
         required,       // the row lacks the state, or the copy could not be made again
         until_baseline, // no turn that may be undone has run lately
@@ -231,17 +232,20 @@ private:
 
     // Only a large state has a change log.
     struct Log {
-        Baseline baseline;
-        std::string changes;    // the changes that follow `snapshot_`
-        ElementNumbers numbers; // of the elements in `snapshot_`
-        std::size_t count = 0;  // of the changes in the row
-        std::size_t bytes = 0;  // their size
-        std::string written;    // the operations of the last change, while `is_open`
-        bool is_open = false;   // the baseline has not yet advanced past the last change
+        // Writing so much whole costs about one page of the database.
+        Baseline baseline{4 * GrainThresholds::large_state_bytes()};
+        std::optional<EncodedValue> copy; // takes `snapshot_` over when it is first needed
+        std::forward_list<std::string> bytes_of_copy;
+        std::string unapplied; // the operations up to the baseline that the copy lacks
+        std::size_t count = 0; // of the changes in the row
+        std::size_t bytes = 0; // their size
+        std::string written;   // the operations of the last change, while `is_open`
+        bool is_open = false;  // the baseline has not yet advanced past the last change
     };
 
     void advance_baseline(LiveState& state, Moment moment);
     void note_in_row(LiveState const& state);
+    EncodedValue& copy_of_baseline();
     void drop_copy();
     void write_snapshot(LiveState& state, Moment moment, std::string& bytes, std::size_t limit);
     bool may_append(std::size_t bytes, StateSize size) const;
@@ -283,6 +287,7 @@ public:
     void show(StateParts& parts) override;
     UnknownFields const& unknown_fields() override;
     bool begins_turns_unchanged() const override { return !is_workflow; }
+    bool may_store_edits() const override;
     /// Takes the unknown fields from the reader that has just decoded `object`.
     void keep_unknown_fields(StateReader& reader);
 
@@ -370,7 +375,7 @@ public:
     /// Counts the messages and other turns that have begun, and wraps around.
     std::uint32_t turns_begun = 0;
     UnstoredValues unstored_values = UnstoredValues::none;
-    std::atomic<std::size_t> const* max_bytes = nullptr; ///< See `GrainStorage`.
+    GrainStorage const* storage = nullptr; ///< Null until the grain can commit.
     bool is_workflow = false; ///< A segment begins with the unwritten outcome of its step.
 
 private:

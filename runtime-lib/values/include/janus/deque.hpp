@@ -66,13 +66,7 @@ public:
     /// Adds an element at the back.
     void push_back(T element) { change(content().size()).push_back(std::move(element)); }
     /// Adds an element at the front.
-    void push_front(T element)
-    {
-        Content& own = elements_.own();
-        own.elements.push_front(std::move(element));
-        own.journal.shift(-1);
-        own.journal.note(0);
-    }
+    void push_front(T element) { splice(0, 1).push_front(std::move(element)); }
     /// Adds an element at the back, for code that fills any kind of collection.
     void push(T element) { push_back(std::move(element)); }
     /// Removes and returns the last element.
@@ -92,8 +86,7 @@ public:
         if (is_empty()) {
             return none;
         }
-        auto& elements = change(0);
-        elements_.own().journal.shift(1);
+        auto& elements = splice(0, -1);
         Option<T> taken(std::move(elements.front()));
         elements.pop_front();
         return taken;
@@ -110,16 +103,21 @@ public:
     {
         return detail::then(this->map(std::move(keep)), [this, where](List<bool> const& kept) {
             detail::require_length(len(), kept.len(), "retain", where);
-            if (!kept.contains(false)) {
-                return;
+            while (!is_empty() && !kept[len() - 1]) {
+                pop_back();
             }
-            Deque rest;
-            for (std::int64_t i = 0; i < len(); ++i) {
-                if (kept[i]) {
-                    rest.push_back(at(i));
+            std::size_t length = 0;
+            for (std::size_t i = 0; i < content().size(); ++i) {
+                if (!kept.begin()[i]) {
+                    splice(length, -1);
+                } else if (length++ != i) {
+                    Storage& elements = elements_.own().elements;
+                    elements[length - 1] = std::move(elements[i]);
                 }
             }
-            *this = std::move(rest);
+            while (content().size() > length) {
+                elements_.own().elements.pop_back();
+            }
         });
     }
 
@@ -141,6 +139,13 @@ private:
     {
         Content& own = elements_.own();
         own.journal.note(at);
+        return own.elements;
+    }
+    // Does the same for a caller that inserts (1) or removes (-1) the element at this position.
+    Storage& splice(std::size_t at, int by)
+    {
+        Content& own = elements_.own();
+        own.journal.splice(at, by, own.elements.size());
         return own.elements;
     }
     Storage const& content() const

@@ -124,38 +124,10 @@ public:
         if (index.value != len()) {
             index.within(elements_.size());
         }
-        auto const at = static_cast<std::size_t>(index.value);
-        push(std::move(element));
-        elements_.own();
-        T* const data = elements_.data();
-        for (std::size_t i = elements_.size() - 1; i > at; --i) {
-            std::swap(data[i], data[i - 1]);
-        }
+        elements_.insert(static_cast<std::size_t>(index.value), std::move(element));
     }
     /// Removes and returns the element at a position, and moves the later elements forward.
-    T remove(Index index)
-    {
-        std::size_t const at = index.within(elements_.size());
-        // The journal records this as a shift, which keeps the deltas of a queue small.
-        if (at == 0) {
-            elements_.own_for(0, elements_.size());
-            elements_.shift();
-        } else {
-            elements_.own();
-        }
-        T* const data = elements_.data();
-        T taken(std::move(data[at]));
-        constexpr std::size_t max_shifted = 16; // A short queue shifts, and so keeps its capacity.
-        if (at == 0 && elements_.size() > max_shifted) {
-            elements_.drop_front(1);
-            return taken;
-        }
-        for (std::size_t i = at + 1; i < elements_.size(); ++i) {
-            data[i - 1] = std::move(data[i]);
-        }
-        elements_.drop(1);
-        return taken;
-    }
+    T remove(Index index) { return elements_.remove(index.within(elements_.size())); }
     /// Removes all elements.
     void clear() { elements_ = {}; }
     /// Appends all elements of `tail`, which may be this list.
@@ -345,22 +317,21 @@ private:
     friend detail::JournalAccess;
     friend detail::ListStorage;
 
-    // Removes the elements that are not marked in `kept`. The elements before the first removed one
-    // are not touched, so that the journal records only the rest.
+    // Removes the elements that are not marked in `kept`. The journal records only the removals.
     void keep_marked(List<bool> const& kept)
     {
-        Option<std::int64_t> const first_removed = kept.index_of(false);
-        if (first_removed.is_none()) {
-            return;
+        while (!is_empty() && !kept[len() - 1]) {
+            pop();
         }
-        std::int64_t length = *first_removed;
-        elements_.own_for(static_cast<std::size_t>(length), elements_.size());
-        for (std::int64_t i = length + 1; i < kept.len(); ++i) {
-            if (kept[i]) {
-                swap(length++, i);
+        std::size_t length = 0;
+        for (std::size_t i = 0; i < elements_.size(); ++i) {
+            if (!kept.begin()[i]) {
+                elements_.own_for_splice(length, -1);
+            } else if (length++ != i) {
+                elements_.data()[length - 1] = std::move(elements_.data()[i]);
             }
         }
-        truncate(length);
+        elements_.drop(elements_.size() - length);
     }
     template <class Sorting>
     auto replace_by(Sorting sorting, char const* method, std::source_location where)

@@ -1,20 +1,17 @@
 // Writes the changes of a state and folds them into its snapshot, in the format that change_log.hpp
-// describes. The second part, Baseline, finds those changes in a live state.
+// describes.
 #include "codec/change_log.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
-
-#include <janus/detail/codec/codec_format.hpp>
-#include <janus/values/comparison/hashers.hpp>
+#include <variant>
+#include <vector>
 
 #include "codec/encoded_fields.hpp"
-#include "codec/unknown_field_keeper.hpp"
 #include "values/assertion.hpp"
 
 namespace janus::detail {
-
-// -- writing and folding changes
 
 namespace {
 
@@ -25,16 +22,30 @@ constexpr std::uint64_t change_key = counted_field_key(change_tag);
 
 constexpr std::size_t max_change_header_bytes = 11; // the key, the length and `supersedes`
 
-enum Operation : unsigned { replace_field, put_element, remove_element };
+constexpr std::uint64_t first_case_step = std::uint64_t{1} << 32;
+constexpr std::uint64_t first_element_step = std::uint64_t{1} << 33;
+constexpr unsigned has_edit_step = 8;
+// Larger numbers are damage. The bound keeps all arithmetic on numbers from overflowing.
+constexpr std::uint64_t max_encoded_number = std::uint64_t{1} << 60;
 
-void append_operation(std::string& out, FieldPath path, Operation operation)
+bool has_number(ChangeOperation code)
 {
-    JANUS_ASSERT(!path.empty()); // a reader would reject the whole row as damaged
-    append_varint(out, path.size());
-    for (std::uint32_t const tag : path) {
-        append_varint(out, tag);
+    return code != ChangeOperation::replace && code != ChangeOperation::append;
+}
+
+bool has_bytes(ChangeOperation code)
+{
+    return code == ChangeOperation::put || !has_number(code);
+}
+
+std::uint64_t read_bounded(ByteCursor& from)
+{
+    u128 const number = from.varint();
+    if (number > max_encoded_number) {
+        from.fail();
+        return 0;
     }
-    append_varint(out, operation);
+    return static_cast<std::uint64_t>(number);
 }
 
 // Returns the bytes that the cursor has consumed since its remaining input was `before`.
@@ -50,165 +61,364 @@ void insert_varint(std::string& out, std::size_t at, u128 number)
     out.insert(at, encoded);
 }
 
-// Accumulates all changes to one field. The views point into the stored bytes.
-struct FieldChanges {
-    std::string_view replaced;                         // empty if the snapshot's field is kept
-    std::map<std::int64_t, std::string_view> elements; // an empty view marks a removal
-    std::map<u128, FieldChanges> fields;
-    std::vector<std::int64_t>* numbers = nullptr; // receives the numbers of the written elements
+} // namespace
 
-    // Adds the operations of one change. This and the `write_` methods return false for damaged
-    // bytes.
-    bool add(std::string_view operations)
+// -- EncodedValue
+
+// Each of these three forms is made from the bytes after a value's length.
+
+struct EncodedValue::Record {
+    Record(ByteCursor& content, bool is_case)
     {
-        ByteCursor from(operations);
-        while (!from.at_end() && !from.failed()) {
-            u128 depth = from.varint();
-            if (depth == 0 || depth > max_nesting + 1) {
-                return false;
-            }
-            FieldChanges* target = this;
-            for (; depth > 0; --depth) {
-                target = &target->fields[from.varint()];
-            }
-            u128 const operation = from.varint();
-            if (operation == replace_field) {
-                *target = {from.counted(), {}, {}};
-            } else if (operation <= remove_element) {
-                auto const number = static_cast<std::int64_t>(unzigzag(from.varint()));
-                target->elements[number] = operation == put_element ? from.counted() : "";
-            } else {
-                return false;
-            }
+        std::string_view const all = content.rest();
+        if (is_case) {
+            content.varint();
         }
-        return !from.failed();
+        case_tag = passed(all, content);
+        fields = content.rest();
     }
-
-    // Makes each changed collection at or below `path` read and update its entry in `all`.
-    void report_numbers_to(ElementNumbers& all, std::vector<std::uint32_t> path)
+    bool try_write(std::string& out) const
     {
-        if (!replaced.empty()) {
-            all.erase(path);
-        }
-        if (!elements.empty()) {
-            numbers = &all[path];
-        }
-        path.emplace_back();
-        for (auto& [tag, field] : fields) {
-            path.back() = static_cast<std::uint32_t>(tag);
-            field.report_numbers_to(all, path);
-        }
-    }
-
-    bool write_record(std::string& out, std::string_view record)
-    {
-        FieldCursor from(record);
+        out += case_tag;
+        FieldCursor from(fields);
         while (auto const field = from.next()) {
-            auto const changed = fields.extract(field->tag);
-            if (changed.empty()) {
+            if (auto const found = touched.find(field->tag); found == touched.end()) {
                 out += field->bytes;
-            } else if (!changed.mapped().write_field(out, field->bytes)) {
+            } else if (!found->second.try_write(out)) {
                 return false;
             }
         }
-        return from.rest().empty() && std::all_of(fields.begin(), fields.end(), [&](auto& added) {
-                   return added.second.write_field(out, {});
+        return from.rest().empty() && std::ranges::all_of(touched, [&](auto const& added) {
+                   return !find_encoded_field(fields, added.first).bytes.empty() ||
+                          added.second.try_write(out);
                });
     }
 
-    bool write_field(std::string& out, std::string_view field)
+    std::string_view case_tag; // is empty for a struct
+    std::string_view fields;
+    std::map<std::uint32_t, EncodedValue> touched;
+};
+
+struct EncodedValue::Text {
+    explicit Text(ByteCursor& content) : start(content.rest()) {}
+    bool try_write(std::string& out) const
     {
-        field = replaced.empty() ? field : replaced;
-        if (elements.empty() && fields.empty()) {
-            out += field;
-            return true;
-        }
-        ByteCursor from(field);
-        u128 const key = from.varint();
-        std::string_view const before = from.counted();
-        append_varint(out, key);
-        std::size_t const start = out.size();
-        if (from.failed() || static_cast<WireKind>(key & 7) != WireKind::bytes ||
-            !(fields.empty() ? write_collection(out, before) : write_record(out, before))) {
-            return false;
-        }
-        insert_varint(out, start, out.size() - start);
+        out.append(start).append(appended);
         return true;
     }
 
-    // Appends the collection with its changes, merging both in the order of their numbers.
-    bool write_collection(std::string& out, std::string_view collection)
-    {
-        ByteCursor from(collection);
-        // The three low bits of the header are the kind of the elements, and the rest is their
-        // count.
-        u128 const header = from.varint();
-        auto const kind = static_cast<WireKind>(header & 7);
-        if (header >> 3 > from.rest().size()) {
-            return false;
-        }
-        std::size_t const start = out.size();
-        u128 count = 0;
-        auto const take = [&](std::int64_t number, std::string_view element) {
-            out += element;
-            count += element.empty() ? 0U : 1U;
-            if (numbers != nullptr && !element.empty()) {
-                numbers->push_back(number);
-            }
-        };
-        auto const next_element = [&] {
-            std::string_view const before = from.rest();
-            from.skip(kind == WireKind::mixed ? static_cast<WireKind>(from.varint() & 7) : kind);
-            return passed(before, from);
-        };
-        auto unread = static_cast<std::int64_t>(header >> 3);
-        // Elements that already have numbers of their own join the changes, which take precedence.
-        if (numbers != nullptr && !numbers->empty()) {
-            JANUS_ASSERT(std::ssize(*numbers) == unread);
-            for (std::int64_t const number : std::exchange(*numbers, {})) {
-                elements.try_emplace(number, next_element());
-            }
-            unread = 0;
-        }
-        // Otherwise the position of an element is its number.
-        auto changed = elements.begin();
-        for (std::int64_t number = 0; number < unread; ++number) {
-            std::string_view const element = next_element();
-            for (; changed != elements.end() && changed->first < number; ++changed) {
-                take(changed->first, changed->second);
-            }
-            if (changed == elements.end() || changed->first != number) {
-                take(number, element);
-            }
-        }
-        for (; changed != elements.end(); ++changed) {
-            take(changed->first, changed->second);
-        }
-        insert_varint(out, start, count << 3 | (header & 7));
-        return !from.failed() && from.at_end();
-    }
+    std::string_view start;
+    std::string appended;
 };
 
-} // namespace
+// The elements are kept in runs of consecutive numbers, and the runs in pages. Renumbering changes
+// the runs of one page, and only the bases of the later pages.
+struct EncodedValue::Collection {
+    struct Run {
+        std::int64_t first; // relative to the page's base
+        std::int64_t count;
+        EncodedValue elements;
+    };
+    struct Page {
+        std::int64_t base; // no lower number belongs to this page, unless it is the first
+        std::vector<Run> runs;
+    };
+    struct Place {
+        std::vector<Page>::iterator page;
+        std::vector<Run>::iterator run;
+    };
+    // Finding an element skips through one run, and may move the other runs of its page.
+    static constexpr std::int64_t max_run_elements = 64;
+    static constexpr std::size_t max_page_runs = 128;
+
+    explicit Collection(ByteCursor& content, std::int64_t front = 0,
+                        std::span<std::int64_t const> offsets = {})
+    {
+        // The three low bits of the header are the kind of the elements, and the rest is their
+        // count.
+        u128 const header = content.varint();
+        kind = static_cast<WireKind>(header & 7);
+        if (header >> 3 > content.rest().size()) {
+            content.fail();
+        }
+        auto const size = content.failed() ? 0 : static_cast<std::size_t>(header >> 3);
+        JANUS_ASSERT(offsets.empty() || offsets.size() == size);
+        std::vector<Run> runs;
+        for (std::size_t at = 0; at < size;) {
+            std::int64_t const first = offsets.empty() ? std::int64_t(at) : offsets[at];
+            std::int64_t count = 1;
+            while (++at < size && count < max_run_elements &&
+                   (offsets.empty() || offsets[at] == first + count)) {
+                ++count;
+            }
+            runs.push_back({front + first, count, {take(content, count), kind}});
+        }
+        if (!content.at_end()) {
+            content.fail();
+        }
+        std::ranges::sort(runs, {}, &Run::first);
+        for (Run& run : runs) {
+            if (pages.back().runs.size() == max_page_runs / 2) {
+                pages.push_back({run.first, {}});
+            }
+            run.first -= pages.back().base;
+            pages.back().runs.push_back(std::move(run));
+        }
+    }
+    std::string_view take(ByteCursor& from, std::int64_t count) const
+    {
+        std::string_view const before = from.rest();
+        for (; count > 0; --count) {
+            from.skip(kind == WireKind::mixed ? static_cast<WireKind>(from.varint() & 7) : kind);
+        }
+        return passed(before, from);
+    }
+
+    // Ends a run before `number`, and returns the next run or else the end of the number's page.
+    Place cut(std::int64_t number)
+    {
+        auto const page =
+            std::ranges::upper_bound(pages.begin() + 1, pages.end(), number, {}, &Page::base) - 1;
+        std::vector<Run>& runs = page->runs;
+        if (runs.size() > max_page_runs) {
+            auto const middle = runs.begin() + max_page_runs / 2;
+            Page later{page->base + middle->first, {}};
+            for (Run& run : std::span(middle, runs.end())) {
+                run.first -= later.base - page->base;
+                later.runs.push_back(std::move(run));
+            }
+            runs.erase(middle, runs.end());
+            pages.insert(page + 1, std::move(later));
+            return cut(number);
+        }
+        number -= page->base;
+        auto const run = std::ranges::partition_point(
+            runs, [number](Run const& one) { return one.first + one.count <= number; });
+        if (run == runs.end() || run->first >= number) {
+            return {page, run};
+        }
+        ByteCursor rest(run->elements.bytes_);
+        std::int64_t const count = std::exchange(run->count, number - run->first);
+        run->elements.bytes_ = take(rest, run->count);
+        return {page, runs.insert(run + 1, {number, count - run->count, {rest.rest(), kind}})};
+    }
+    // Works like `cut`, but the run has only the element `number`, if that exists.
+    Place isolate(std::int64_t number)
+    {
+        cut(number + 1);
+        return cut(number);
+    }
+    static bool is_at(Place place, std::int64_t number)
+    {
+        return place.run != place.page->runs.end() && place.page->base + place.run->first == number;
+    }
+    void apply(ChangeOperation code, std::int64_t number, std::string_view element)
+    {
+        auto place = isolate(number);
+        auto& [page, run] = place;
+        if (code != ChangeOperation::open_gap && is_at(place, number)) {
+            run = page->runs.erase(run);
+        }
+        if (!element.empty()) {
+            page->runs.insert(run, {number - page->base, 1, {element, kind}});
+        } else if (code == ChangeOperation::open_gap || code == ChangeOperation::close_gap) {
+            int const by = code == ChangeOperation::open_gap ? 1 : -1;
+            std::for_each(run, page->runs.end(), [by](Run& later) { later.first += by; });
+            std::for_each(page + 1, pages.end(), [by](Page& later) { later.base += by; });
+        }
+    }
+    bool try_write(std::string& out) const
+    {
+        std::size_t const start = out.size();
+        u128 count = 0;
+        for (Page const& page : pages) {
+            for (Run const& run : page.runs) {
+                count += static_cast<u128>(run.count);
+                if (!run.elements.try_write(out)) {
+                    return false;
+                }
+            }
+        }
+        insert_varint(out, start, count << 3 | static_cast<unsigned>(kind));
+        return true;
+    }
+
+    WireKind kind;
+    std::vector<Page> pages = std::vector<Page>(1);
+};
+
+struct EncodedValue::Parts {
+    std::string owned;          // holds the value's bytes after `replace`
+    std::string_view head = {}; // the bytes before the length
+    std::variant<std::monostate, Record, Collection, Text> form = {};
+};
+
+EncodedValue::EncodedValue(std::string_view bytes, WireKind kind) : bytes_(bytes), kind_(kind) {}
+EncodedValue::EncodedValue(EncodedValue&&) noexcept = default;
+EncodedValue& EncodedValue::operator=(EncodedValue&&) noexcept = default;
+EncodedValue::~EncodedValue() = default;
+
+EncodedValue::EncodedValue(std::string_view record)
+    : bytes_(record), kind_(WireKind::bytes), parts_(std::make_unique<Parts>())
+{
+    ByteCursor content(record);
+    parts_->form.emplace<Record>(content, /*is_case=*/false);
+}
+
+// Splits the value on first use. Returns null if it is damaged, or was split into another form.
+template <class Form, class... Arguments> Form* EncodedValue::open(Arguments... arguments)
+{
+    if (parts_ == nullptr) {
+        parts_ = std::make_unique<Parts>();
+    }
+    if (std::holds_alternative<std::monostate>(parts_->form)) {
+        ByteCursor from(bytes_);
+        auto const kind = kind_ == WireKind::mixed ? WireKind(from.varint() & 7) : kind_;
+        parts_->head = passed(bytes_, from);
+        ByteCursor content(from.counted());
+        Form form(content, arguments...);
+        if (kind == WireKind::bytes && !from.failed() && !content.failed()) {
+            parts_->form = std::move(form);
+        }
+    }
+    return std::get_if<Form>(&parts_->form);
+}
+
+EncodedValue* EncodedValue::find(PathStep step)
+{
+    auto const code = std::to_underlying(step);
+    if (code >= first_element_step) {
+        auto const number = number_of_element(step);
+        Collection* const collection = open<Collection>();
+        if (collection == nullptr) {
+            return nullptr;
+        }
+        Collection::Place const place = collection->isolate(number);
+        return Collection::is_at(place, number) ? &place.run->elements : nullptr;
+    }
+    Record* const record = open<Record>(code >= first_case_step);
+    if (record == nullptr) {
+        return nullptr;
+    }
+    auto const tag = static_cast<std::uint32_t>(code);
+    auto found = record->touched.find(tag);
+    if (found == record->touched.end()) {
+        EncodedValue field(find_encoded_field(record->fields, tag).bytes, WireKind::mixed);
+        found = record->touched.emplace(tag, std::move(field)).first;
+    }
+    return &found->second;
+}
+
+void EncodedValue::replace(std::string bytes)
+{
+    parts_ = std::make_unique<Parts>(std::move(bytes));
+    bytes_ = parts_->owned;
+}
+
+void EncodedValue::number_elements(std::int64_t front, std::span<std::int64_t const> offsets)
+{
+    bool const is_collection = open<Collection>(front, offsets) != nullptr;
+    JANUS_ASSERT(is_collection);
+}
+
+bool EncodedValue::try_apply(std::string_view operations)
+{
+    for (ByteCursor from(operations); !from.at_end();) {
+        u128 depth = from.varint();
+        EncodedValue* target = depth == 0 || depth > max_nesting + 1 ? nullptr : this;
+        for (; depth > 0 && target != nullptr; --depth) {
+            target = target->find(PathStep{read_bounded(from)});
+        }
+        std::uint64_t const stored_code = read_bounded(from) & ~std::uint64_t{has_edit_step};
+        auto const code = static_cast<ChangeOperation>(stored_code);
+        auto const number = has_number(code) ? std::int64_t(unzigzag(read_bounded(from))) : 0;
+        std::string_view const bytes = has_bytes(code) ? from.counted() : "";
+        if (target == nullptr || from.failed() ||
+            stored_code > std::to_underlying(ChangeOperation::append)) {
+            return false;
+        }
+        if (code == ChangeOperation::replace) {
+            *target = {bytes, target->kind_};
+        } else if (Text* const text = has_number(code) ? nullptr : target->open<Text>()) {
+            text->appended += bytes;
+        } else if (auto* const all = has_number(code) ? target->open<Collection>() : nullptr) {
+            all->apply(code, number, bytes);
+        } else {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool EncodedValue::try_write_content(std::string& out) const
+{
+    return std::visit(
+        [&]<class Form>(Form const& form) {
+            if constexpr (std::is_same_v<Form, std::monostate>) {
+                return false;
+            } else {
+                return form.try_write(out);
+            }
+        },
+        parts_->form);
+}
+
+bool EncodedValue::try_write(std::string& out) const
+{
+    if (parts_ == nullptr || std::holds_alternative<std::monostate>(parts_->form)) {
+        out += bytes_;
+        return true;
+    }
+    out += parts_->head;
+    std::size_t const start = out.size();
+    bool const is_written = try_write_content(out);
+    insert_varint(out, start, out.size() - start);
+    return is_written;
+}
+
+// -- writing and folding changes
+
+PathStep field_step(std::uint32_t tag, bool is_in_case)
+{
+    return PathStep{tag + (is_in_case ? first_case_step : 0)};
+}
+
+PathStep element_step(std::int64_t number)
+{
+    return PathStep{first_element_step + static_cast<std::uint64_t>(zigzag(number))};
+}
+
+std::int64_t number_of_element(PathStep step)
+{
+    return static_cast<std::int64_t>(unzigzag(std::to_underlying(step) - first_element_step));
+}
+
+void append_operation(std::string& operations, std::span<PathStep const> path, ChangeOperation code,
+                      std::int64_t number, std::string_view bytes)
+{
+    JANUS_ASSERT(!path.empty()); // a reader would reject the whole row as damaged
+    unsigned stored_code = std::to_underlying(code);
+    append_varint(operations, path.size());
+    for (PathStep const step : path) {
+        append_varint(operations, std::to_underlying(step));
+        stored_code |= std::to_underlying(step) >= first_case_step ? has_edit_step : 0;
+    }
+    append_varint(operations, stored_code);
+    if (has_number(code)) {
+        append_varint(operations, zigzag(number));
+    }
+    if (has_bytes(code)) {
+        append_counted(operations, bytes);
+    }
+}
 
 void append_replace(std::string& operations, FieldPath path, std::string_view field)
 {
-    append_operation(operations, path, replace_field);
-    append_counted(operations, field);
-}
-
-void append_put(std::string& operations, FieldPath path, std::int64_t number,
-                std::string_view element)
-{
-    append_operation(operations, path, put_element);
-    append_varint(operations, zigzag(number));
-    append_counted(operations, element);
-}
-
-void append_remove(std::string& operations, FieldPath path, std::int64_t number)
-{
-    append_operation(operations, path, remove_element);
-    append_varint(operations, zigzag(number));
+    std::vector<PathStep> steps;
+    for (std::uint32_t const tag : path) {
+        steps.push_back(field_step(tag));
+    }
+    append_operation(operations, steps, ChangeOperation::replace, 0, field);
 }
 
 std::string change_of(std::string_view operations, bool supersedes)
@@ -249,7 +459,7 @@ std::string_view layout_in_trailer(std::string_view stored)
     return {};
 }
 
-Folded fold_changes(std::string& stored, std::string* layout, ElementNumbers* numbers)
+Folded fold_changes(std::string& stored, std::string* layout)
 {
     bool has_trailer = false;
     ByteCursor from(stored);
@@ -285,15 +495,12 @@ Folded fold_changes(std::string& stored, std::string* layout, ElementNumbers* nu
         stored.resize(snapshot.size());
         return Folded::nothing;
     }
-    FieldChanges sum;
-    bool const is_readable = !from.failed() && std::all_of(changes.begin(), changes.end(),
-                                                           [&](auto one) { return sum.add(one); });
-    if (numbers != nullptr) {
-        sum.report_numbers_to(*numbers, {});
-    }
+    EncodedValue state(snapshot);
     std::string folded;
     folded.reserve(stored.size());
-    bool const is_whole = is_readable && sum.write_record(folded, snapshot);
+    bool const is_whole = !from.failed() && std::ranges::all_of(changes, [&](auto change) {
+        return state.try_apply(change);
+    }) && state.try_write_content(folded);
     stored = std::move(folded);
     return is_whole ? Folded::changes : Folded::damaged;
 }
@@ -303,325 +510,6 @@ bool try_replace_field(std::string& stored, std::uint32_t tag, std::string_view 
     std::string operations;
     append_replace(operations, {&tag, 1}, field);
     return fold_changes(stored += change_of(operations, /*supersedes=*/false)) != Folded::damaged;
-}
-
-// -- finding the changes of a state
-
-namespace {
-
-using Part = StateParts::Part;
-using Path = StateParts::Path;
-
-template <class F> void for_each_part(LiveState& state, F function)
-{
-    struct Visitor final : StateParts {
-        F& function;
-
-        explicit Visitor(F& called) : function(called) {}
-        void visit(Path const& path, Part const& part) override { function(path, part); }
-    } visitor(function);
-    state.show(visitor);
-}
-
-// Returns the unknown fields of the value at `path`, or null if it has none.
-UnknownFields const* unknown_at(UnknownFields const& all, FieldPath path)
-{
-    UnknownFields const* fields = &all;
-    for (std::uint32_t const tag : path) {
-        auto const found = fields->nested.find(tag);
-        if (found == fields->nested.end()) {
-            return nullptr;
-        }
-        fields = &found->second;
-    }
-    return fields;
-}
-
-// Returns an empty string if the part cannot be encoded.
-std::string written_field(UnknownFields const& all, Path const& path, Part const& part)
-{
-    JANUS_ASSERT(!path.empty());
-    FieldPath const record = FieldPath(path).first(path.size() - 1);
-    StateWriter writer(static_cast<int>(record.size()));
-    part.write(writer, path.back(), part.value);
-    if (writer.failed()) {
-        return {};
-    }
-    UnknownFields const* const unknown = all.nested.empty() ? nullptr : unknown_at(all, record);
-    return unknown == nullptr ? writer.take()
-                              : with_nested_unknown_fields(writer.bytes(), *unknown);
-}
-
-// Returns the part's journal, or null if the collection has been replaced since the baseline.
-Journal const* journal_since(std::uint64_t baseline, Part const& part)
-{
-    Journal const* const journal =
-        baseline != 0 && part.journal ? part.journal(part.value) : nullptr;
-    return journal != nullptr && journal->baseline() == baseline ? journal : nullptr;
-}
-
-// Removes the first of `Baseline::paths_` if it equals `path`.
-bool try_take_path(FieldPath& paths, Path const& path)
-{
-    if (paths.empty() || !std::ranges::equal(paths.subspan(1, paths.front()), path)) {
-        return false;
-    }
-    paths = paths.subspan(1 + path.size());
-    return true;
-}
-
-// The secret keeps a caller from finding a value whose change would go unnoticed.
-std::uint64_t keyed_digest(std::string_view bytes)
-{
-    FixedHasher hasher;
-    hasher.add(SeededHasher::of_process().finish());
-    hasher.add_bytes(bytes);
-    return hasher.finish();
-}
-
-template <class Text> Text const& text_of(Part const& part)
-{
-    return *static_cast<Text const*>(part.value);
-}
-
-bool is_same_text(std::string_view known, std::string_view live)
-{
-    return known.size() == live.size() && (known.data() == live.data() || known == live);
-}
-
-// Each element of a collection with its position.
-using PlacedElements = std::vector<std::pair<std::string_view, std::size_t>>;
-
-PlacedElements placed_elements(EncodedPart const& field, bool ignores_order)
-{
-    PlacedElements placed;
-    for (EncodedPart const& element : encoded_elements(field.content.value_or(""))) {
-        placed.emplace_back(element.bytes, placed.size());
-    }
-    if (ignores_order) {
-        std::ranges::sort(placed);
-    }
-    return placed;
-}
-
-// Returns the position in `stored` of each element of `live`, or nothing if the two differ. Changes
-// append their elements, so a sorted collection is stored in another order.
-std::optional<std::vector<std::int64_t>> stored_positions(EncodedPart const& live,
-                                                          EncodedPart const& stored, bool is_sorted)
-{
-    PlacedElements const in_memory = placed_elements(live, is_sorted);
-    PlacedElements const in_row = placed_elements(stored, is_sorted);
-    constexpr auto bytes = &PlacedElements::value_type::first;
-    if (!std::ranges::equal(in_memory, in_row, {}, bytes, bytes)) {
-        return std::nullopt;
-    }
-    std::vector<std::int64_t> positions(in_row.size());
-    for (std::size_t at = 0; at < in_row.size(); ++at) {
-        positions[in_memory[at].second] = static_cast<std::int64_t>(in_row[at].second);
-    }
-    return positions;
-}
-
-} // namespace
-
-Baseline::StoredNumbers::StoredNumbers(std::vector<std::int64_t> by_position)
-{
-    if (by_position.empty()) {
-        return;
-    }
-    begin_ = std::ranges::min(by_position);
-    end_ = std::ranges::max(by_position) + 1;
-    if (end_ - begin_ == std::ssize(by_position) && std::ranges::is_sorted(by_position)) {
-        end_ = begin_; // consecutive numbers need no table
-    } else {
-        by_position_ = std::move(by_position);
-    }
-}
-
-std::int64_t Baseline::StoredNumbers::of(Journal::Number number) const
-{
-    if (number >= std::ssize(by_position_)) {
-        return end_ + number - std::ssize(by_position_);
-    }
-    return number < 0 ? begin_ + number : by_position_[static_cast<std::size_t>(number)];
-}
-
-// Returns whether the part is unchanged. Takes `encoded` over if it matches a digest, because
-// comparing is faster than hashing.
-
-bool Baseline::Known::match_encoding(std::string& encoded)
-{
-    if (std::string const* const whole = std::get_if<std::string>(&field)) {
-        return *whole == encoded;
-    }
-    Digest const* const digest = std::get_if<Digest>(&field);
-    if (digest == nullptr || *digest != Digest{keyed_digest(encoded)}) {
-        return false;
-    }
-    field = std::move(encoded);
-    return true;
-}
-
-void Baseline::trim()
-{
-    for (Known& known : parts_) {
-        if (auto const* const whole = std::get_if<std::string>(&known.field);
-            whole != nullptr && whole->size() > sizeof known.field) {
-            known.field = Digest{keyed_digest(*whole)};
-        }
-    }
-    trimmable_bytes_ = 0;
-}
-
-std::optional<std::string> Baseline::number_elements(LiveState& state,
-                                                     ElementNumbers& numbers) const
-{
-    std::string operations;
-    FieldPath paths = paths_;
-    std::size_t seen = 0;
-    for_each_part(state, [&](Path const& path, Part const& part) {
-        Known const* const known = try_take_path(paths, path) ? &parts_[seen++] : nullptr;
-        Journal const* const journal = known ? journal_since(known->baseline, part) : nullptr;
-        if (journal == nullptr) {
-            return;
-        }
-        std::vector<std::int64_t> stored = part.offsets(part.value);
-        bool is_from_zero = true;
-        for (std::int64_t position = 0; std::int64_t& number : stored) {
-            number = known->numbers.of(journal->front() + number);
-            is_from_zero &= number == position++;
-        }
-        if (stored.empty()) { // the encoding may leave an empty collection out
-            append_replace(operations, path, written_field({}, path, part));
-        } else if (!is_from_zero) {
-            numbers[path] = std::move(stored);
-        }
-    });
-    return seen == parts_.size() ? std::optional(std::move(operations)) : std::nullopt;
-}
-
-// A collection that gets no journal here is replaced as a whole by the next change.
-void Baseline::restart_journals(LiveState& state, std::string_view folded,
-                                ElementNumbers const& numbers)
-{
-    FieldPath paths = paths_;
-    std::size_t seen = 0;
-    for_each_part(state, [&](Path const& path, Part const& part) {
-        Known* const known = try_take_path(paths, path) ? &parts_[seen++] : nullptr;
-        if (known == nullptr || known->baseline == 0 || journal_since(known->baseline, part)) {
-            return;
-        }
-        std::string const field = written_field({}, path, part);
-        auto stored = stored_positions(find_encoded_field(field, path.back()),
-                                       field_at_path(folded, path), part.is_sorted);
-        if (!stored) {
-            return;
-        }
-        if (auto const former = numbers.find(path); former != numbers.end()) {
-            for (std::int64_t& position : *stored) {
-                position = former->second.at(static_cast<std::size_t>(position));
-            }
-        }
-        known->baseline = part.begin_journal(part.value, /*renumber=*/true);
-        known->field = stored->empty() ? field : std::string();
-        known->numbers = StoredNumbers(*std::move(stored));
-    });
-}
-
-void Baseline::advance(LiveState& state)
-{
-    std::size_t seen = 0;
-    trimmable_bytes_ = 0;
-    UnknownFields const& all_unknown = state.unknown_fields();
-    for_each_part(state, [&](Path const& path, Part const& part) {
-        if (seen == parts_.size()) {
-            parts_.emplace_back();
-            paths_.push_back(static_cast<std::uint32_t>(path.size()));
-            paths_.insert(paths_.end(), path.begin(), path.end());
-        }
-        Known& known = parts_[seen++];
-        Journal const* const journal = journal_since(known.baseline, part);
-        if (journal != nullptr && journal->noted().empty()) {
-            return;
-        }
-        if (journal == nullptr) {
-            known.numbers = {};
-        }
-        // Unknown fields inside elements are matched to their elements only when the whole
-        // collection is written, so such a collection gets no journal.
-        UnknownFields const* const unknown = unknown_at(all_unknown, path);
-        bool const by_elements = part.begin_journal && (unknown == nullptr || unknown->is_empty());
-        known.baseline = by_elements ? part.begin_journal(part.value, journal == nullptr) : 0;
-        if (part.is_string) {
-            known.field = text_of<String>(part);
-        } else if (part.is_bytes) {
-            known.field = text_of<Bytes>(part);
-        } else {
-            std::string field = known.baseline == 0 ? written_field(all_unknown, path, part) : "";
-            trimmable_bytes_ += field.size();
-            known.field.emplace<std::string>(std::move(field)); // frees the old buffer
-        }
-    });
-}
-
-std::optional<std::string> Baseline::changes(LiveState& state, std::size_t max_field_bytes)
-{
-    std::string operations;
-    FieldPath paths = paths_; // a hand-written `serialize` may visit different fields each time
-    std::size_t seen = 0;
-    bool failed = false;
-    trimmable_bytes_ = 0;
-    UnknownFields const& all_unknown = state.unknown_fields();
-    for_each_part(state, [&](Path const& path, Part const& part) {
-        failed = failed || !try_take_path(paths, path);
-        if (failed) {
-            return;
-        }
-        Known& known = parts_[seen++];
-        if (Journal const* const journal = journal_since(known.baseline, part)) {
-            for (Journal::Number const number : journal->noted()) {
-                StateWriter writer(static_cast<int>(path.size()));
-                if (part.write_element(writer, part.value, number - journal->front())) {
-                    JANUS_ASSERT(writer.failed() || !writer.bytes().empty()); // empty means removed
-                    append_put(operations, path, known.numbers.of(number), writer.bytes());
-                } else {
-                    append_remove(operations, path, known.numbers.of(number));
-                }
-                failed = failed || writer.failed();
-            }
-            return;
-        }
-        // A part without a journal is replaced as a whole. Strings and bytes are compared directly,
-        // and all else by its encoding.
-        if (auto* const string = std::get_if<String>(&known.field);
-            string != nullptr && part.is_string && is_same_text(*string, text_of<String>(part))) {
-            if (string->view().data() != text_of<String>(part).view().data()) {
-                *string = text_of<String>(part); // shares the equal string that an undo has decoded
-            }
-            return;
-        }
-        if (auto const* const bytes = std::get_if<Bytes>(&known.field);
-            bytes != nullptr && part.is_bytes &&
-            is_same_text(bytes->view(), text_of<Bytes>(part).view())) {
-            return;
-        }
-        if ((part.is_string && text_of<String>(part).view().size() > max_field_bytes) ||
-            (part.is_bytes && text_of<Bytes>(part).view().size() > max_field_bytes)) {
-            failed = true;
-            return;
-        }
-        std::string field = written_field(all_unknown, path, part);
-        failed = field.empty();
-        trimmable_bytes_ += part.is_string || part.is_bytes ? 0 : field.size();
-        if (known.match_encoding(field)) {
-            return;
-        }
-        failed = failed || field.size() > max_field_bytes;
-        if (!failed) {
-            append_replace(operations, path, field);
-        }
-    });
-    return failed || seen != parts_.size() ? std::nullopt : std::optional(std::move(operations));
 }
 
 } // namespace janus::detail

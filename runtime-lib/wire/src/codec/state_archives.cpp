@@ -1,5 +1,5 @@
 // The archives for stored state. StateWriter and StateReader add limits and the rules of evolution
-// to BinaryWriter and BinaryReader. StateParts and OldState, at the end, work on their encodings.
+// to BinaryWriter and BinaryReader. OldState, at the end, works on their encodings.
 
 #include <algorithm>
 
@@ -7,7 +7,6 @@
 
 #include <janus/detail/codec/archive_error.hpp>
 #include <janus/detail/codec/old_state.hpp>
-#include <janus/detail/codec/state_parts.hpp>
 #include <janus/detail/codec/state_reader.hpp>
 #include <janus/detail/codec/state_writer.hpp>
 #include <janus/values/language/placeholder.hpp>
@@ -645,17 +644,7 @@ std::size_t StateReader::read_elements(std::string_view body, void* value, Type 
     return count;
 }
 
-// -- StateParts and OldState
-
-void detail::StateParts::remaining_fields(Bytes const& fields)
-{
-    auto const copy = [](StateWriter& writer, std::uint32_t, void const* field) {
-        writer.remaining_fields(Bytes(*static_cast<std::string_view const*>(field)));
-    };
-    for (FieldCursor cursor(fields.view()); auto field = cursor.next();) {
-        show_part(field->tag, {&field->bytes, copy});
-    }
-}
+// -- OldState
 
 std::string_view OldState::find(std::uint32_t tag) const
 {

@@ -72,42 +72,46 @@ void ReminderList::close_gaps()
 
 void ReminderList::write(StateWriter& writer, std::uint32_t tag) const
 {
-    List<Reminder> elements;
-    for_each([&](Reminder const& reminder) { elements.push(reminder); });
-    writer.write_field(tag, elements);
+    writer.write_keyed(tag, this, *as_part().type);
 }
 
-StateParts::Part ReminderList::as_part() const
+// An undo decodes all reminders again, so nothing is spliced.
+StatePart ReminderList::as_part() const
 {
-    StateParts::Part part{const_cast<ReminderList*>(this), nullptr};
-    part.write = [](StateWriter& writer, std::uint32_t tag, void const* list) {
-        reminder_list_at(list).write(writer, tag);
-    };
-    part.journal = [](void const* list) { return &reminder_list_at(list).journal_; };
-    part.write_element = [](StateWriter& writer, void const* list, std::int64_t offset) {
-        auto const& slot = reminder_list_at(list).slots_[static_cast<Position>(offset)];
-        if (slot) {
-            writer.write_element(*slot);
-        }
-        return slot.has_value();
-    };
-    part.begin_journal = [](void* place, bool renumber) -> std::uint64_t {
-        auto& list = *static_cast<ReminderList*>(place);
-        if (renumber) {
-            list.close_gaps();
-        }
-        // A snapshot omits an empty list, so a change could not add an element to it.
-        return list.slots_.empty() ? 0 : list.journal_.begin(list.by_time_.size());
-    };
-    part.offsets = [](void const* list) {
-        std::vector<std::int64_t> offsets;
-        for (auto const& [due, position] : reminder_list_at(list).by_time_) {
-            offsets.push_back(static_cast<std::int64_t>(position));
-        }
-        std::ranges::sort(offsets);
-        return offsets;
-    };
-    return part;
+    static constexpr JournalAccess access{
+        .journal = [](void const* list) { return &reminder_list_at(list).journal_; },
+        .begin =
+            [](void* place, bool renumber, Journal::Number front) {
+                auto& list = *static_cast<ReminderList*>(place);
+                if (renumber) {
+                    list.close_gaps();
+                }
+                return list.journal_.begin(list.by_time_.size(), front);
+            },
+        .element = [](void* list, std::int64_t offset, bool) -> void* {
+            auto& slot = static_cast<ReminderList*>(list)->slots_[static_cast<Position>(offset)];
+            return slot ? &*slot : nullptr;
+        },
+        .try_splice = nullptr,
+        .list_offsets =
+            [](void const* list, std::vector<std::int64_t>& offsets) {
+                for (auto const& [due, position] : reminder_list_at(list).by_time_) {
+                    offsets.push_back(static_cast<std::int64_t>(position));
+                }
+                std::ranges::sort(offsets);
+            }};
+    static constexpr WireType type{
+        .form = WireForm::sequence,
+        .show =
+            [](void const* list, PartVisitor& visitor) {
+                reminder_list_at(list).for_each([&](Reminder const& reminder) {
+                    visitor.element(const_cast<Reminder*>(&reminder), wire_type<Reminder>);
+                });
+            },
+        .count = [](void const* list) { return reminder_list_at(list).by_time_.size(); },
+        .element = &wire_type<Reminder>,
+        .journal = &access};
+    return {const_cast<ReminderList*>(this), &type};
 }
 
 // -- all reminders of a grain
@@ -359,8 +363,8 @@ void Reminders::write(StateWriter& writer) const
 
 void Reminders::show(StateParts& parts) const
 {
-    parts.show_part(timed_tag, timed_.as_part());
-    parts.show_part(scheduled_tag, scheduled_.as_part());
+    parts.visit(timed_tag, timed_.as_part(), "");
+    parts.visit(scheduled_tag, scheduled_.as_part(), "");
     parts.show(delays_tag, delays_);
 }
 

@@ -91,7 +91,7 @@ public:
     /// Writes the list as the field `tag`.
     void write(StateWriter& writer, std::uint32_t tag) const;
     /// Returns the list as a part of a state, of which a commit writes only the changed elements.
-    StateParts::Part as_part() const;
+    StatePart as_part() const;
 
 private:
     void close_gaps();

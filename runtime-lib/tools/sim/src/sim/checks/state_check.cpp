@@ -1,6 +1,8 @@
 #include "sim/checks/state_check.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <set>
 #include <vector>
 
 #include <fmt/format.h>
@@ -50,6 +52,35 @@ std::vector<std::string_view> sorted_elements_of(EncodedPart const& field)
     return elements;
 }
 
+// Returns whether `test(tag, part)` is true for a field or an element of the value.
+bool has_part(StatePart whole, std::function<bool(std::uint32_t, StatePart)> test)
+{
+    struct Search final : PartVisitor {
+        void field(std::string_view name, void* value, WireType const& type) override
+        {
+            is_found = is_found || test(field_tag(name), {value, &type});
+        }
+        bool element(void* value, WireType const& type) override
+        {
+            field("", value, type);
+            return true;
+        }
+
+        std::function<bool(std::uint32_t, StatePart)> test;
+        bool is_found = false;
+    } search;
+    search.test = std::move(test);
+    if (whole.type->show != nullptr && whole.type->variety != WireVariety::archived) {
+        whole.type->show(whole.value, search);
+    }
+    return search.is_found;
+}
+
+bool holds_sorted_collection(std::uint32_t, StatePart part)
+{
+    return part.type->is_ordered || has_part(part, holds_sorted_collection);
+}
+
 // Finds the first of the fields that it is shown in which two encoded states differ.
 class StateDifference final : public StateParts {
 public:
@@ -63,18 +94,35 @@ public:
     std::string field; // empty if the states are equal
 
 private:
-    void visit(Path const& path, Part const& part) override
+    void visit(std::uint32_t tag, StatePart part, char const* name) override
     {
-        EncodedPart const left = field_at_path(left_, path);
-        EncodedPart const right = field_at_path(right_, path);
-        if (!field.empty() || left.bytes == right.bytes ||
-            (archives_ == Archives::ignored && may_hold_archive(left.bytes))) {
-            return;
+        if (field.empty() && differs(left_, right_, tag, part)) {
+            field = name;
+        }
+    }
+
+    bool differs(std::string_view left_record, std::string_view right_record, std::uint32_t tag,
+                 StatePart part) const
+    {
+        EncodedPart const left = find_encoded_field(left_record, tag);
+        EncodedPart const right = find_encoded_field(right_record, tag);
+        if (left.bytes == right.bytes) {
+            return false;
+        }
+        if (part.type->form == WireForm::record && part.type->is_aggregate) {
+            return has_part(part, [&](std::uint32_t inner, StatePart value) {
+                return differs(left.content.value_or(""), right.content.value_or(""), inner, value);
+            });
+        }
+        if (archives_ == Archives::ignored && may_hold_archive(left.bytes)) {
+            return false;
         }
         // Changes append their elements, and a sorted collection orders them when it is loaded.
-        if (!part.is_sorted || sorted_elements_of(left) != sorted_elements_of(right)) {
-            field = outermost_name();
+        if (has_part(part, holds_sorted_collection)) {
+            return std::multiset(left.bytes.begin(), left.bytes.end()) !=
+                   std::multiset(right.bytes.begin(), right.bytes.end());
         }
+        return !part.type->is_ordered || sorted_elements_of(left) != sorted_elements_of(right);
     }
 
     std::string_view const left_;

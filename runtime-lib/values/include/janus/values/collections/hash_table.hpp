@@ -87,9 +87,14 @@ public:
     template <class Key> Option<Entry> remove(Key const& key)
     {
         std::size_t const at = position(key, hash_key(key));
-        if (at == missing) {
-            return none;
-        }
+        return at == missing ? Option<Entry>() : remove_at(at);
+    }
+
+private:
+    friend JournalAccess;
+
+    Option<Entry> remove_at(std::size_t at)
+    {
         Option<Entry> taken = std::move(slots_[at].entry);
         slots_[at].entry.reset();
         journal_.note(slots_[at].number);
@@ -103,8 +108,62 @@ public:
         return taken;
     }
 
-private:
-    friend JournalAccess;
+    // The next four methods serve JournalAccess, which describes them.
+
+    Journal& prepare_journal(bool renumber)
+    {
+        if (renumber) {
+            next_number_ = 0;
+            for (Slot& slot : slots_) {
+                slot.number = slot.entry ? next_number_++ : next_number_;
+            }
+        }
+        return journal_;
+    }
+    void list_numbers(std::vector<std::int64_t>& numbers) const
+    {
+        for (Slot const& slot : slots_) {
+            if (slot.entry) {
+                numbers.push_back(slot.number);
+            }
+        }
+    }
+    Entry* numbered(std::int64_t number) const
+    {
+        std::size_t const at = position_of_number(number);
+        return at == missing || !slots_[at].entry ? nullptr : &*slots_[at].entry;
+    }
+    bool try_splice(std::int64_t number, Entry* entry)
+    {
+        std::size_t const at = position_of_number(number);
+        if (entry == nullptr) {
+            return remove_at(at).is_some();
+        }
+        if (at == missing || (slots_.size() + 1) * 2 > index_.size()) {
+            return false; // a rebuild has removed the entry's hole, or would remove it
+        }
+        // The entry may take a new place in the index, whose load is measured by the slots.
+        slots_.push_back(Slot{0, next_number_, {}});
+        place(slots_[at].hash, at);
+        slots_[at].entry = Option<Entry>(std::move(*entry));
+        leading_holes_ = at < leading_holes_ ? static_cast<std::uint32_t>(at) : leading_holes_;
+        ++size_;
+        return true;
+    }
+    // The slots are sorted by number, because a hole's number is at most that of the next entry.
+    std::size_t position_of_number(std::int64_t number) const
+    {
+        std::size_t after = 0;
+        for (std::size_t end = slots_.size(); after < end;) {
+            std::size_t const middle = after + (end - after) / 2;
+            if (slots_[middle].number <= number) {
+                after = middle + 1;
+            } else {
+                end = middle;
+            }
+        }
+        return after != 0 && slots_[after - 1].number == number ? after - 1 : missing;
+    }
 
     static constexpr std::size_t missing = static_cast<std::size_t>(-1);
     static constexpr std::uint32_t unused = 0xFFFFFFFF; // marks a free place in `index_`

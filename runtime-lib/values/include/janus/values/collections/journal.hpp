@@ -11,8 +11,13 @@ namespace janus::detail {
 
 class Journal {
 public:
-    /// Elements are numbered in order, and keep their numbers when others are added or removed.
+    /// Elements are numbered in order, and only a `Splice` changes their numbers.
     using Number = std::int64_t;
+    /// An insertion (`by` is 1) or a removal (-1) inside a list, which renumbers all that follows.
+    struct Splice {
+        Number number;
+        int by;
+    };
 
     Journal() = default;
     Journal(Journal const& other) : notes_(other.notes_ ? other.copy() : nullptr) {}
@@ -34,11 +39,11 @@ public:
             write(offset);
         }
     }
-    /// Records that the first element was removed (1), or that one was inserted before it (-1).
-    void shift(int by) noexcept
+    /// Records that a list of `size` elements is about to gain (1) or lose (-1) one at `offset`.
+    void splice(std::size_t offset, int by, std::size_t size) noexcept
     {
         if (notes_) [[unlikely]] {
-            move_front(by);
+            write_splice(offset, by, size);
         }
     }
     /// Stops recording, so every element must be treated as changed.
@@ -47,20 +52,23 @@ public:
     // The remaining methods are for the code that stores the collection.
 
     /// Opens an empty journal, and returns a baseline id that is unique in the process.
-    std::uint64_t begin(std::size_t elements);
+    std::uint64_t begin(std::size_t elements, Number front);
     /// Returns the baseline id, or 0 if the journal is closed.
     std::uint64_t baseline() const noexcept;
     /// Returns the number of the first element. The journal must be open.
     Number front() const noexcept;
-    /// Returns the recorded numbers in ascending order, without duplicates.
+    /// Returns the recorded numbers in ascending order, without duplicates. They are the numbers
+    /// that the elements have after all splices.
     std::vector<Number> noted() const;
+    /// Returns the splices, oldest first.
+    std::vector<Splice> const& splices() const noexcept;
 
 private:
     struct Notes;
 
     Notes* copy() const;
     void write(std::size_t offset) noexcept;
-    void move_front(int by) noexcept;
+    void write_splice(std::size_t offset, int by, std::size_t size) noexcept;
 
     Notes* notes_ = nullptr;
 };

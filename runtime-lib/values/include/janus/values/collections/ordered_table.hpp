@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include <janus/option.hpp>
 #include <janus/values/collections/hash_table.hpp>
@@ -49,13 +50,14 @@ template <class Entry, class KeyOf, Direction direction> class OrderedTable {
         }
     };
     using Nodes = std::multiset<Node, ByKey>;
+    using Place = typename Nodes::const_iterator;
 
 public:
     struct Iterator {
         using value_type = Entry;
         using difference_type = std::ptrdiff_t;
 
-        typename Nodes::const_iterator node{};
+        Place node{};
 
         Entry const& operator*() const { return node->entry; }
         Iterator& operator++()
@@ -76,9 +78,9 @@ public:
     OrderedTable(OrderedTable const& other)
         : nodes_(other.nodes_), next_number_(other.next_number_), journal_(other.journal_)
     {
-        for (Node const& node : nodes_) {
-            if (other.noted_.contains(node.number)) {
-                noted_[node.number] = &node;
+        for (Place node = nodes_.begin(); node != nodes_.end(); ++node) {
+            if (other.noted_.contains(node->number)) {
+                noted_[node->number] = node;
             }
         }
     }
@@ -101,7 +103,7 @@ public:
     void add(Entry entry)
     {
         auto const at = nodes_.upper_bound(KeyOf{}(entry));
-        note(*nodes_.insert(at, Node{std::move(entry), next_number_++}));
+        note(nodes_.insert(at, Node{std::move(entry), next_number_++}));
     }
     /// Removes an entry, and returns it.
     Entry extract(Iterator at)
@@ -123,15 +125,15 @@ public:
     template <class Key> Entry* change(Key const& key)
     {
         auto const at = nodes_.find(key);
-        return at == nodes_.end() ? nullptr : &note(*at);
+        return at == nodes_.end() ? nullptr : &note(at);
     }
     template <class Key, class Make> Inserted<Entry> insert(Key const& key, Make make)
     {
         auto const at = nodes_.lower_bound(key);
         if (at != nodes_.end() && !ByKey{}(key, *at)) {
-            return {&note(*at), false};
+            return {&note(at), false};
         }
-        return {&note(*nodes_.insert(at, Node{make(), next_number_++})), true};
+        return {&note(nodes_.insert(at, Node{make(), next_number_++})), true};
     }
     template <class Key> Option<Entry> remove(Key const& key)
     {
@@ -142,21 +144,43 @@ public:
 private:
     friend JournalAccess;
 
-    Entry& note(Node const& node)
+    Entry& note(Place node)
     {
         if (journal_.is_open()) [[unlikely]] {
-            noted_[node.number] = &node;
-            journal_.note(node.number);
+            noted_[node->number] = node;
+            journal_.note(node->number);
         }
-        return node.entry;
+        return node->entry;
     }
-    // Returns the entry with a number that the journal has noted, or null if it was removed.
-    Entry const* noted_entry(std::int64_t number) const
+
+    // The next four methods serve JournalAccess, which describes them.
+
+    void list_numbers(std::vector<std::int64_t>& numbers) const
+    {
+        for (Node const& node : nodes_) {
+            numbers.push_back(static_cast<std::int64_t>(node.number));
+        }
+    }
+    Entry* numbered(std::int64_t number) const
     {
         auto const found = noted_.find(static_cast<std::size_t>(number));
         return found == noted_.end() ? nullptr : &found->second->entry;
     }
-    // Returns the journal for a new baseline. With `renumber` the entries count from 0 again.
+    bool try_splice(std::int64_t offset, Entry* entry)
+    {
+        auto const number = static_cast<std::size_t>(offset);
+        if (entry == nullptr) {
+            extract({noted_.at(number)});
+            return true;
+        }
+        // Entries with equal keys are in the order of their numbers.
+        Place at = nodes_.lower_bound(KeyOf{}(*entry));
+        while (at != nodes_.end() && at->number < number && !ByKey{}(KeyOf{}(*entry), *at)) {
+            ++at;
+        }
+        noted_[number] = nodes_.insert(at, Node{std::move(*entry), number});
+        return true;
+    }
     Journal& prepare_journal(bool renumber)
     {
         noted_.clear();
@@ -172,7 +196,7 @@ private:
     Nodes nodes_;
     std::size_t next_number_ = 0;
     Journal journal_;
-    std::map<std::size_t, Node const*> noted_; // the entries that the journal has noted, by number
+    std::map<std::size_t, Place> noted_; // the entries that the journal has noted, by number
 };
 
 template <class Entry, class KeyOf, Direction direction>

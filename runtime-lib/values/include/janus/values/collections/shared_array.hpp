@@ -224,8 +224,15 @@ public:
             own_and_note(at, size_);
         }
     }
-    // Records that the first element was removed. Call it after `own_for(0, …)`.
-    void shift() noexcept { header_->journal.shift(1); }
+    // Does the same as `own`, for a caller that inserts (1) or removes (-1) the element at `at`.
+    void own_for_splice(std::size_t at, int by)
+    {
+        if (std::size_t const needed = size_ + (by > 0); must_move(needed)) [[unlikely]] {
+            Journal journal = make_own(needed);
+            journal.splice(at, by, size_);
+            header_->set_journal(std::move(journal));
+        }
+    }
     // Returns whether no other array shares the elements. Views do not count.
     bool only_viewed() const noexcept { return ArrayHeader::only_viewed(header_); }
 
@@ -240,6 +247,37 @@ public:
             return *made;
         }
         return append_slowly(T(std::forward<Arguments>(arguments)...));
+    }
+    // These two move the elements on the shorter side of `at`.
+    void insert(std::size_t at, T&& element)
+    {
+        own_for_splice(at, 1);
+        T held(std::move(element));
+        if (is_near_front(at)) {
+            if (data_ == start_of(header_)) {
+                move_behind_copies_of(element);
+            }
+            --data_;
+            move_hole(0, at);
+        } else {
+            ::new (static_cast<void*>(data_ + size_)) T(std::move(element));
+            move_hole(size_, at);
+        }
+        ++size_;
+        data_[at] = std::move(held);
+    }
+    T remove(std::size_t at)
+    {
+        own_for_splice(at, -1);
+        T taken(std::move(data_[at]));
+        bool const moves_front = is_near_front(at);
+        move_hole(at, moves_front ? 0 : size_ - 1);
+        if (moves_front) {
+            drop_front(1);
+        } else {
+            drop(1);
+        }
+        return taken;
     }
     // The array must be empty.
     void fill(std::size_t count, T const& value)
@@ -329,6 +367,35 @@ private:
         if (header->leave(size)) {
             destroy(header, size);
         }
+    }
+    // A short array always keeps its front in place, and with that its capacity.
+    bool is_near_front(std::size_t at) const noexcept { return size_ > 16 && at < size_ / 2; }
+    // Shifts the elements between two positions, of which `from` holds a moved-from value.
+    void move_hole(std::size_t from, std::size_t to)
+    {
+        T* const data = data_;
+        for (; from < to; ++from) {
+            data[from] = std::move(data[from + 1]);
+        }
+        for (; from > to; --from) {
+            data[from] = std::move(data[from - 1]);
+        }
+    }
+    // Moves the unshared array to storage with space at both ends. The space in front must hold
+    // constructed elements, which are made from a moved-from value.
+    void move_behind_copies_of(T& spent)
+    {
+        Journal journal = make_own(size_);
+        std::size_t const space = size_ / 2;
+        SharedArray made(allocate(size_ + 2 * space), 0);
+        while (made.size_ < space) {
+            made.append(std::move(spent));
+        }
+        detail::construct_elements<T&&>(made.data_ + space, data_, size_);
+        made.data_ += space;
+        made.size_ = size_;
+        swap(made);
+        header_->set_journal(std::move(journal));
     }
     bool must_move(std::size_t min_capacity) const noexcept
     {

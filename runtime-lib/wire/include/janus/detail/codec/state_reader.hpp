@@ -79,6 +79,8 @@ public:
     {
         read_keyed(tag, std::addressof(value), detail::stored_type<T>(), name);
     }
+    void read_keyed(std::uint32_t tag, void* value, detail::WireType const& type,
+                    std::string_view name);
     /// Reads a field that the runtime keeps in a state. The policy and the reports of unknown and
     /// absent fields concern only the program's own fields, so they do not apply inside this one.
     template <class T> void read_hidden_field(std::uint32_t tag, T& value)
@@ -164,7 +166,6 @@ private:
 
     bool next(RawField& found);
     bool find(std::uint32_t tag, RawField& found);
-    void read_keyed(std::uint32_t tag, void* value, Type const& type, std::string_view name);
     void read_hidden(std::uint32_t tag, void* value, Type const& type);
     void keep_absent(void* value, Type const& type, std::string_view name);
     // Ends a record, and applies the policy to the fields that were never requested.

@@ -112,6 +112,7 @@ public:
     {
         write_keyed(tag, std::addressof(value), detail::stored_type<T>());
     }
+    using BinaryWriter::write_keyed;
     /// Writes a value as an element of a collection, which has no key.
     template <class T> void write_element(T const& value)
     {

@@ -19,6 +19,7 @@
 #include <janus/detail/codec/stored_field.hpp>
 #include <janus/detail/message/protocols.hpp>
 #include <janus/detail/message/reply_slot.hpp>
+#include <janus/detail/wire/journal_access.hpp>
 #include <janus/detail/wire/message_name.hpp>
 #include <janus/reply.hpp>
 #include <janus/values.hpp>
@@ -160,6 +161,10 @@ struct WireType {
     bool is_ordered = false;             // see OrderedShape
     /// Constructs a default value and discards it. It is null if that runs no code of the program.
     void (*run_defaults)() = nullptr;
+    JournalAccess const* journal = nullptr; // of a sequence that has `make`
+    /// Returns a copy of a box, which shares the content until one of the two changes.
+    std::shared_ptr<void> (*copy_box)(void const* value) = nullptr;
+    bool is_aggregate = false;
 };
 
 template <class T> constexpr WireType describe_wire_type();
@@ -556,6 +561,11 @@ template <class T> void run_defaults_of()
     }
 }
 
+template <class T> std::shared_ptr<void> copy_untyped(void const* value)
+{
+    return detail::share_object(new T(*static_cast<T const*>(value)), &delete_object<T>);
+}
+
 template <class T> constexpr FieldDefaults describe_defaults()
 {
     FieldDefaults described{detail::span_of(type_info<T>::defaults), {}};
@@ -667,6 +677,7 @@ template <class T> constexpr WireType describe_wire_type()
     WireType type{.form = form, .size = sizeof(T), .is_map = MapShape<T>, .is_set = SetShape<T>};
     type.is_ordered = OrderedShape<T>;
     type.variety = wire_variety<T>();
+    type.is_aggregate = std::is_aggregate_v<T>;
     type.is_trivial = __is_trivially_copyable(T);
     type.has_fixed_fields = TupleShape<T> || requires { requires type_info<T>::is_plain; };
     if constexpr (HasTypeInfo<T>) {
@@ -707,6 +718,11 @@ template <class T> constexpr WireType describe_wire_type()
     }
     if constexpr (has_parts && has_default_parts<T>()) {
         type.make = &make_part<T>;
+        if constexpr (form == Form::sequence) {
+            type.journal = &journal_access<T>;
+        } else if constexpr (BoxShape<T>) {
+            type.copy_box = &copy_untyped<T>;
+        }
     }
     if constexpr (form == Form::sum) {
         type.cases = detail::span_of(case_tags<T>);
