@@ -98,7 +98,8 @@ def print_summary() -> None:
     families = collections.defaultdict(list)
     for name, ratio in compared.items():
         families[family_of(name)].append(ratio)
-    print_row("", "workloads", "geom. mean")
+    if families:
+        print_row("", "workloads", "geom. mean")
     for family, each in sorted(families.items(), key=lambda one: -geometric_mean(one[1])):
         print_row(family, str(len(each)), figure(geometric_mean(each)))
 
