@@ -116,7 +116,7 @@ private:
         Expr const* changed = assignment.target;
         // A plain assignment replaces its target, so it changes in place only the innermost
         // collection around the target.
-        if (!assignment.compound && !as_concatenation(*assignment.value)) {
+        if (!assignment.compound && !extended_operand(*assignment.value)) {
             while (changed && changed->kind != ExprKind::index) {
                 changed = whole_of(*changed);
             }
@@ -216,8 +216,8 @@ public:
             }
             return;
         }
-        if (Binary const* const joined = as_concatenation(*slot)) {
-            transfer(joined->left, {});
+        if (Expr const* const head = extended_operand(*slot)) {
+            transfer(head, {});
         } else if (slot->kind == ExprKind::if_) {
             match(as<If>(*slot).condition, as<If>(*slot).pattern);
         } else if (slot->kind == ExprKind::match) {

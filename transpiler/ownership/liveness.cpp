@@ -401,6 +401,7 @@ public:
         case ExprKind::construct:
         case ExprKind::construct_case:
         case ExprKind::tuple:
+        case ExprKind::interpolation:
             return visit_operands(operands_of(node), Finality::after_operands);
         case ExprKind::field:
         case ExprKind::tuple_element:
@@ -414,7 +415,6 @@ public:
         case ExprKind::map:
         case ExprKind::range:
         case ExprKind::propagate:
-        case ExprKind::interpolation:
         case ExprKind::intrinsic:
             return visit_operands(operands_of(node));
         case ExprKind::if_:

@@ -128,8 +128,8 @@ private:
                                    "reverse afterwards, or use a `Deque`.");
         } else if (node.kind == ExprKind::interpolation) {
             for (InterpolationPart const& part : as<Interpolation>(node).parts) {
-                if (part.value && is_target(*part.value)) {
-                    report(*part.value, "An interpolation builds a new string. Append with `++`.");
+                if (part.value && part.value != extended_operand(node) && is_target(*part.value)) {
+                    report(*part.value, "An interpolation extends only its first piece in place.");
                 }
             }
         }

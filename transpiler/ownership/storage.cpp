@@ -138,6 +138,17 @@ Binary* as_concatenation(Expr const& node)
                                                                                       : nullptr;
 }
 
+Expr* extended_operand(Expr const& node)
+{
+    if (node.kind != ExprKind::interpolation) {
+        return as_concatenation(node) ? as<Binary>(node).left : nullptr;
+    }
+    auto const& parts = as<Interpolation>(node).parts;
+    bool const begins_with_string = parts.size() > 1 && parts[0].text.empty() && parts[0].value &&
+                                    parts[0].format.empty() && parts[0].value->type == node.type;
+    return begins_with_string ? parts[0].value : nullptr;
+}
+
 bool is_same_expression(Expr const& left, Expr const& right)
 {
     if (left.kind != right.kind || left.type != right.type) {
@@ -353,6 +364,10 @@ static std::optional<Append> split_concatenation(Expr* value)
         append.tails.insert(append.tails.begin(), as<Binary>(*append.head).right);
         append.head = as<Binary>(*append.head).left;
     }
+    if (append.head->kind == ExprKind::interpolation && extended_operand(*append.head)) {
+        append.interpolation = *append.tails.insert(append.tails.begin(), append.head);
+        append.head = extended_operand(*append.head);
+    }
     return append.tails.empty() || append.head->copies_objects ? std::nullopt
                                                                : std::optional(append);
 }
@@ -430,10 +445,10 @@ bool is_appending_closure(Expr const& function)
     while (body && body->kind == ExprKind::block && as<Block>(*body).statements.empty()) {
         body = as<Block>(*body).value;
     }
-    Binary const* const joined = body ? as_concatenation(*body) : nullptr;
-    return joined && !joined->copies_objects && !joined->left->copies_objects &&
-           closure.parameters.size() == 1 && joined->left->kind == ExprKind::local &&
-           as<LocalRef>(*joined->left).local == closure.parameters[0];
+    Expr const* const head = body ? extended_operand(*body) : nullptr;
+    return head && !body->copies_objects && !head->copies_objects &&
+           closure.parameters.size() == 1 && head->kind == ExprKind::local &&
+           as<LocalRef>(*head).local == closure.parameters[0];
 }
 
 } // namespace janus::ownership

@@ -23,6 +23,9 @@ semantics::Call* library_method(semantics::Expr const& node,
                                 std::initializer_list<std::string_view> names);
 /// Returns the operation if the expression concatenates lists, strings or bytes.
 semantics::Binary* as_concatenation(semantics::Expr const& node);
+/// Returns the operand that the expression may extend in place, or null. That is the left side of a
+/// concatenation, or the string with which an interpolation begins.
+semantics::Expr* extended_operand(semantics::Expr const& node);
 /// Returns whether both expressions are the same place, literal or arithmetic on those.
 bool is_same_expression(semantics::Expr const& left, semantics::Expr const& right);
 
@@ -78,6 +81,8 @@ struct Append {
     /// The place, or a call of `get` or `get_or` for an entry that is empty if it is absent.
     semantics::Expr* head = nullptr;
     std::vector<semantics::Expr*> tails;
+    /// The first tail, if that is an interpolation whose first piece is `head` and is left out.
+    semantics::Expr* interpolation = nullptr;
     bool restores_head = false; ///< A tail may change `head`, whose earlier value counts.
 };
 /// Returns the parts of the assignment if evaluating all tails and then appending them to the place
@@ -89,7 +94,8 @@ std::optional<Append> as_append(semantics::Program const& program, semantics::Ca
 
 /// Returns whether a call is a map's `update` whose function neither waits nor uses the map.
 bool is_isolated_update(semantics::Program const& program, semantics::Expr const& call);
-/// Returns whether the expression is a closure of the form `|value| value ++ tail`.
+/// Returns whether the expression is a closure of the form `|value| value ++ tail`, or of the form
+/// `|value| $"{value}…"`.
 bool is_appending_closure(semantics::Expr const& function);
 
 } // namespace janus::ownership

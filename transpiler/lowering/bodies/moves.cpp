@@ -192,7 +192,9 @@ void Reuse::append(ownership::Append const& parts)
     std::vector<cpp::Expr> tails;
     for (Expr* const tail : parts.tails) {
         Expr& added = single_element(*tail) ? *single_element(*tail) : *tail;
-        cpp::Expr made = value(added, &added == tail ? use_pass : use_store);
+        cpp::Expr made = tail == parts.interpolation
+                             ? parts_.values.interpolation(added, /*skipped=*/1)
+                             : value(added, &added == tail ? use_pass : use_store);
         if ((parts.tails.size() > 1 || parts.restores_head || !path.is_fixed()) &&
             effect_of(added) != Effect::none && !is_temporary(made) && !is_void(added.type)) {
             made = cpp::name(temporary(hint_for(added), added.type, std::move(made)));

@@ -373,10 +373,11 @@ public:
     cpp::Expr element(semantics::Index const& made, cpp::Expr base, cpp::Expr at, bool reads);
     /// Returns `?:` or `unwrap_or` for an `if`, `??` or `catch` that needs no statements.
     std::optional<cpp::Expr> simple_branching(semantics::Expr& expression, Use use);
+    /// Returns the text of an interpolation, without its first `skipped` parts.
+    cpp::Expr interpolation(semantics::Expr& expression, std::size_t skipped = 0);
 
 private:
     cpp::Expr local(semantics::Expr const& expression, Use use);
-    cpp::Expr interpolation(semantics::Expr& expression);
     cpp::Expr record(semantics::Expr& expression);
     cpp::Expr enum_case(semantics::Expr& expression);
     /// Returns a value of the whole sum type if `whole`, and otherwise only the case, as `send`

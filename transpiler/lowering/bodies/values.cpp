@@ -8,6 +8,7 @@
 #include "lowering/declarations/functions.hpp"
 #include "lowering/values/effects.hpp"
 #include "lowering/values/literals.hpp"
+#include "ownership/storage.hpp"
 #include "semantics/program/value_parts.hpp"
 
 namespace janus::lowering {
@@ -421,19 +422,20 @@ cpp::Expr Values::global_variable(Global const& variable) const
 
 // -- Interpolations and constructors
 
-cpp::Expr Values::interpolation(Expr& expression)
+cpp::Expr Values::interpolation(Expr& expression, std::size_t skipped)
 {
-    auto& made = as<Interpolation>(expression);
+    auto const pieces = as<Interpolation>(expression).parts.subspan(skipped);
+    Expr const* const head = ownership::extended_operand(expression);
     std::vector<Operand> wanted;
-    for (InterpolationPart& part : made.parts) {
+    for (InterpolationPart& part : pieces) {
         if (part.value) {
-            wanted.push_back({part.value, use_read});
+            wanted.push_back({part.value, part.value == head ? use_take : use_read});
         }
     }
     auto parts = operands(wanted, OperandOrder::unspecified, &expression);
     std::vector<cpp::Expr> texts;
     std::size_t next = 0;
-    for (InterpolationPart& part : made.parts) {
+    for (InterpolationPart& part : pieces) {
         if (!part.text.empty()) {
             texts.push_back(text_literal(part.text));
         }

@@ -316,6 +316,15 @@ template <class... Parts> String concat(Parts const&... parts)
     (detail::write_part(out, parts), ...);
     return String(out);
 }
+/// Extends a long `head` in place. The parts may refer to `head`, which a panic leaves unchanged.
+template <class... Parts> String concat(String&& head, Parts const&... parts)
+{
+    constexpr std::size_t max_copied_bytes = 256; // a copy of this size costs less than a growth
+    if (head.view().size() <= max_copied_bytes) {
+        return janus::concat(std::as_const(head), parts...);
+    }
+    return std::move(head) + janus::concat(parts...);
+}
 
 template <class Self, class T> String Sequence<Self, T>::join(String const& separator) const
 {
