@@ -11,6 +11,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -216,6 +217,8 @@ struct ColdState : Pooled {
     };
     std::map<std::uint64_t, Address> monitors; // the actors that monitor this actor
     std::map<std::uint64_t, Watched> watching; // the actors that this actor monitors
+    // Indexes `watching` by the cells of its targets. It is null until the first monitor.
+    std::unique_ptr<std::set<std::pair<Cell const*, std::uint64_t>>> watched_cells;
     LinkedActors links;
     bool traps_exits = false;
     bool awaits_token = false; // a CancelToken may call back into this cell

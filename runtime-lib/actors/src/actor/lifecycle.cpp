@@ -127,6 +127,7 @@ void reset_incarnation_state(Cell& cell, ExitReason const& reason)
     for (auto const& [number, watched] : std::exchange(cold_state.watching, {})) {
         post_signal_about(watched.target, Signal::Kind::demonitor, address_of(cell), number);
     }
+    cold_state.watched_cells.reset();
     cold_state.postponed.clear();
     cold_state.awaiting_marker.clear();
     cold_state.resources.end_all(reason);

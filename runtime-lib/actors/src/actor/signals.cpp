@@ -122,6 +122,7 @@ void monitored_ended(Cell& cell, Signal& signal)
     ColdState& cold_state = cold_state_of(cell);
     auto found = cold_state.watching.extract(signal.monitor);
     if (!found.empty()) {
+        cold_state.watched_cells->erase({found.mapped().target.cell, signal.monitor});
         ColdState::Notice& notice = signal.marker == 0 ? cold_state.postponed.emplace_back()
                                                        : cold_state.awaiting_marker[signal.marker];
         notice = {signal.pid, std::move(signal.reason), std::move(found.mapped().handler)};
@@ -301,6 +302,15 @@ private:
     Address const other_;
 };
 
+auto& watched_cells(ColdState& cold_state)
+{
+    auto& cells = cold_state.watched_cells;
+    if (cells == nullptr) {
+        cells = std::make_unique<std::remove_reference_t<decltype(*cells)>>();
+    }
+    return *cells;
+}
+
 } // namespace
 
 void monitor_address(Address address, std::function<Behaviour(Pid, ExitReason const&)> handler)
@@ -308,6 +318,7 @@ void monitor_address(Address address, std::function<Behaviour(Pid, ExitReason co
     Cell& cell = current_cell();
     std::uint64_t const number = cell.runtime->new_monitor();
     cold_state_of(cell).watching.emplace(number, ColdState::Watched{address, std::move(handler)});
+    watched_cells(*cell.cold_state).emplace(address.cell, number);
     post_signal_about(address, Signal::Kind::monitor, own_address(), number);
 }
 
@@ -315,10 +326,13 @@ void demonitor_address(Address address)
 {
     Cell& cell = current_cell();
     ColdState& cold_state = cold_state_of(cell);
-    for (auto watched = cold_state.watching.begin(); watched != cold_state.watching.end();) {
-        if (watched->second.target == address) {
-            post_signal_about(address, Signal::Kind::demonitor, own_address(), watched->first);
-            watched = cold_state.watching.erase(watched);
+    auto& cells = watched_cells(cold_state);
+    for (auto watched = cells.lower_bound({address.cell, 0});
+         watched != cells.end() && watched->first == address.cell;) {
+        if (cold_state.watching.at(watched->second).target == address) {
+            post_signal_about(address, Signal::Kind::demonitor, own_address(), watched->second);
+            cold_state.watching.erase(watched->second);
+            watched = cells.erase(watched);
         } else {
             ++watched;
         }

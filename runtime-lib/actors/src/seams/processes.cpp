@@ -244,7 +244,8 @@ void ChildProcess::write_some()
 {
     std::lock_guard const guard(mutex_);
     while (input_fd_ >= 0 && !pending_input_.empty()) {
-        ssize_t const count = ::write(input_fd_, pending_input_.data(), pending_input_.size());
+        ssize_t const count = ::write(input_fd_, pending_input_.data() + written_bytes_,
+                                      pending_input_.size() - written_bytes_);
         if (count < 0 && (errno == EAGAIN || errno == EINTR)) {
             return;
         }
@@ -252,7 +253,9 @@ void ChildProcess::write_some()
             close_fd(input_fd_);
             return;
         }
-        pending_input_.erase(0, static_cast<std::size_t>(count));
+        if ((written_bytes_ += static_cast<std::size_t>(count)) >= pending_input_.size() / 2) {
+            pending_input_.erase(0, std::exchange(written_bytes_, 0));
+        }
     }
     if (closing_input_) {
         close_fd(input_fd_);

@@ -107,6 +107,7 @@ private:
     std::mutex mutex_;
     int input_fd_ = -1;
     std::string pending_input_;
+    std::size_t written_bytes_ = 0; // length of the written prefix of `pending_input_`
     bool closing_input_ = false;
     bool terminating_ = false;
     bool ended_ = false;

@@ -165,7 +165,8 @@ bool TaskGroup::enter(TaskRecord& record)
     pending_.fetch_add(1, std::memory_order_relaxed);
     if (limit_ > 0 && running_ >= limit_ && !is_cancelled()) {
         record.cell_.cell->inbox.store(waiting, std::memory_order_release);
-        waiting_.push_back(&record);
+        record.is_queued_ = true;
+        next_to_start_ = next_to_start_ != nullptr ? next_to_start_ : &record;
         return false;
     }
     ++running_;
@@ -174,6 +175,7 @@ bool TaskGroup::enter(TaskRecord& record)
 
 void TaskGroup::unlink(TaskRecord& record) noexcept
 {
+    next_to_start_ = next_to_start_ != &record ? next_to_start_ : record.previous_;
     if (record.previous_ != nullptr) {
         record.previous_->next_ = record.next_;
     } else {
@@ -185,15 +187,15 @@ void TaskGroup::unlink(TaskRecord& record) noexcept
     record.previous_ = record.next_ = nullptr;
 }
 
-TaskRecord* TaskGroup::next_to_start() noexcept
+void TaskGroup::start_next() noexcept
 {
-    if (waiting_.empty() || running_ >= limit_) {
-        return nullptr;
+    while (next_to_start_ != nullptr && running_ < limit_) {
+        TaskRecord& next = *std::exchange(next_to_start_, next_to_start_->previous_);
+        if (std::exchange(next.is_queued_, false)) {
+            ++running_;
+            wake(*next.cell_.cell);
+        }
     }
-    TaskRecord* const next = waiting_.front();
-    waiting_.pop_front();
-    ++running_;
-    return next;
 }
 
 void TaskGroup::ended(TaskRecord& record) noexcept
@@ -202,7 +204,7 @@ void TaskGroup::ended(TaskRecord& record) noexcept
     {
         LockGuard guard(lock_);
         unlink(record);
-        if (std::erase(waiting_, &record) == 0) {
+        if (!record.is_queued_) {
             --running_;
         }
         if (kind_ == Kind::nursery && record.error_ != nullptr && !failed_) {
@@ -212,9 +214,7 @@ void TaskGroup::ended(TaskRecord& record) noexcept
         } else if (panic_ != nullptr && record.report_ != nullptr) {
             record.report_->dismiss(); // the first panic stands for all panics of the nursery
         }
-        if (TaskRecord* const next = next_to_start()) {
-            wake(*next->cell_.cell);
-        }
+        start_next();
     }
     if (fails) {
         cancel();
@@ -237,9 +237,10 @@ void TaskGroup::cancel() noexcept
         for (TaskRecord const* record = first_; record != nullptr; record = record->next_) {
             wake(*record->cell_.cell);
         }
-        for (TaskRecord const* const record : std::exchange(waiting_, {})) {
-            unstarted.push_back(record->cell_);
-            ++running_;
+        for (; next_to_start_ != nullptr; next_to_start_ = next_to_start_->previous_) {
+            if (next_to_start_->is_queued_) {
+                unstarted.push_back(next_to_start_->cell_);
+            }
         }
     }
     for (Address const task : unstarted) {
@@ -256,7 +257,7 @@ void TaskGroup::abandon() noexcept
     {
         LockGuard guard(lock_);
         closed_ = true;
-        waiting_.clear();
+        next_to_start_ = nullptr;
         for (TaskRecord const* record = first_; record != nullptr; record = record->next_) {
             tasks.emplace_back(record->cell_, record->shares_);
         }

@@ -4,7 +4,6 @@
 
 #include <atomic>
 #include <cstdint>
-#include <deque>
 #include <exception>
 #include <list>
 #include <memory>
@@ -125,7 +124,7 @@ public:
 
 private:
     void unlink(TaskRecord& record) noexcept;
-    TaskRecord* next_to_start() noexcept;
+    void start_next() noexcept;
 
     Cell& parent_;
     Kind const kind_;
@@ -135,8 +134,8 @@ private:
     Lock lock_;
     bool closed_ = false;
     std::int64_t running_ = 0;
-    TaskRecord* first_ = nullptr;
-    std::deque<TaskRecord*> waiting_;
+    TaskRecord* first_ = nullptr;         // the newest task
+    TaskRecord* next_to_start_ = nullptr; // no older task is queued
     bool failed_ = false;
     std::exception_ptr failure_;
     std::shared_ptr<TaskFailure> panic_; // set if `failure_` is a panic

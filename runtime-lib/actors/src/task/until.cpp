@@ -13,19 +13,19 @@ public:
     explicit Registration(CompletionSignal& signal) : signal_(signal)
     {
         LockGuard const guard(signal_.lock_);
-        signal_.waiters_.push_back(&cell_);
+        place_ = signal_.waiters_.insert(signal_.waiters_.end(), &current_cell());
     }
     Registration(Registration const&) = delete;
     Registration& operator=(Registration const&) = delete;
     ~Registration()
     {
         LockGuard const guard(signal_.lock_);
-        signal_.waiters_.erase(std::ranges::find(signal_.waiters_, &cell_));
+        signal_.waiters_.erase(place_);
     }
 
 private:
     CompletionSignal& signal_;
-    Cell& cell_ = current_cell();
+    std::list<Cell*>::iterator place_;
 };
 
 void CompletionSignal::finish()

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <coroutine>
 #include <functional>
+#include <list>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -145,7 +146,7 @@ private:
     std::atomic<bool> is_claimed_{false};
     std::atomic<bool> is_done_{false};
     Lock lock_;
-    std::vector<Cell*> waiters_; // the actors that are in `wait`
+    std::list<Cell*> waiters_; // the actors that are in `wait`
 };
 
 template <class T> class Completion final : public PollCondition {

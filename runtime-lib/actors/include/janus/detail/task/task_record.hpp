@@ -68,6 +68,7 @@ private:
     Address cell_;
     ReplySlot* link_ = nullptr; // links the task's requests to the spawner's call chain
     bool shares_ = false;
+    bool is_queued_ = false; // it waits for the limit of its group, whose lock guards this flag
     std::shared_ptr<TaskGroup> group_;
     // The links of the group's task list, which the group's lock guards.
     TaskRecord* previous_ = nullptr;
