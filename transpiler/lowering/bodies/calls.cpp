@@ -16,6 +16,7 @@
 #include "semantics/program/places.hpp"
 #include "semantics/program/program.hpp"
 #include "semantics/program/type.hpp"
+#include "semantics/program/value_parts.hpp"
 
 namespace janus::lowering {
 
@@ -628,8 +629,12 @@ cpp::Expr Calls::call_builtin(Expr& expression)
     if (waits_for_reply && !parts.empty()) {
         parts[0] = cpp::call("janus::milliseconds", {parts[0]});
     }
-    cpp::Expr called =
-        parts_.reuse.method(made, receiver, library_method_name(made, name), std::move(parts));
+    // Only `close` can report that the last buffered writes have failed.
+    bool const drops_close = wanted.name == discarded_result && name == "close" &&
+                             is_library_type(made.arguments[0]->type, {"File"});
+    cpp::Expr called = parts_.reuse.method(
+        made, receiver, drops_close ? "close_or_panic" : library_method_name(made, name),
+        std::move(parts));
     if (!function.suspends) {
         return called;
     }

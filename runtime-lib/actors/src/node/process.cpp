@@ -13,6 +13,7 @@
 #include "actor/pledge.hpp"
 #include "message/runtime.hpp"
 #include "observe/output.hpp"
+#include "seams/buffered_output.hpp"
 #include "seams/file_system.hpp"
 #include "task/tasks.hpp"
 
@@ -66,6 +67,7 @@ void exit(std::int64_t code)
         code = code == 0 && cell->runtime->has_root_failed() ? 1 : code;
     }
     detail::finish_backtraces();
+    detail::flush_files.load()();
     output().flush();
     std::_Exit(static_cast<int>(code));
 }

@@ -9,12 +9,15 @@
 #include <janus/values/panic.hpp>
 
 #include "actor/cold_state.hpp"
+#include "actor/condition_wait.hpp"
 #include "actor/lifecycle.hpp"
 #include "message/observation/observer.hpp"
 #include "message/runtime.hpp"
+#include "message/timer.hpp"
 #include "node/node.hpp"
 #include "platform/platform.hpp"
 #include "seams/blocking_pool.hpp"
+#include "seams/buffered_output.hpp"
 #include "supervision/supervision_tree.hpp"
 
 namespace janus {
@@ -38,7 +41,29 @@ private:
     Behaviour behaviour_;
 };
 
+// The flush is the deleter of the last parameter, so it also runs if a shutdown kills this cell.
+Behaviour delay_flush(Cell const& writer, bool is_urgent, std::shared_ptr<void> /*flush*/)
+{
+    // A writer that has only yielded, or whose turn is long, is likely to write more.
+    if (!is_urgent || (writer.inbox.load() & (receiving | waiting | closed)) == 0) {
+        Countdown const pause(current_cell(), milliseconds(2));
+        ConditionWait pausing(current_cell(), plain_wait, [&] { return pause.has_ended(); });
+        co_await pausing;
+    }
+}
+
 } // namespace
+
+bool try_flush_later(std::function<void()> flush, bool is_urgent)
+{
+    Cell const* const writer = current().worker != nullptr ? current().cell : nullptr;
+    if (writer != nullptr) {
+        std::shared_ptr<void> at_end(nullptr, [flush = std::move(flush)](void*) { flush(); });
+        start_function(*writer->runtime, delay_flush(*writer, is_urgent, std::move(at_end)),
+                       /*is_background=*/true);
+    }
+    return writer != nullptr;
+}
 
 Address start_function(Runtime& runtime, Behaviour behaviour, bool is_background)
 {
@@ -152,6 +177,7 @@ void ActorSystem::stop()
 {
     node_->runtime().refuse_if_inherited();
     node_->stop();
+    detail::flush_files.load()();
 }
 
 bool ActorSystem::has_lost_threads() const

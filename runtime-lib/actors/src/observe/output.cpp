@@ -17,6 +17,8 @@
 #include <fmt/format.h>
 
 #include "observe/span_context.hpp"
+#include "seams/blocking_pool.hpp"
+#include "seams/buffered_output.hpp"
 #include "seams/lock.hpp"
 #include "seams/log_relay.hpp"
 #include "seams/real_world.hpp"
@@ -82,17 +84,6 @@ bool are_streams_merged()
            out.st_dev == error.st_dev && out.st_ino == error.st_ino;
 }
 
-void flush_stdout_unless_stalled()
-{
-    if (::ftrylockfile(stdout) == 0) {
-        pollfd writable{STDOUT_FILENO, POLLOUT, 0};
-        if (::poll(&writable, 1, 0) == 1 && writable.revents == POLLOUT) {
-            (void)std::fflush(stdout);
-        }
-        ::funlockfile(stdout);
-    }
-}
-
 std::string describe_log_gap(std::uint64_t lines)
 {
     std::string const line = fmt::format(
@@ -117,13 +108,14 @@ struct ProcessOutput final : Output {
         }
         LockGuard const guard(standard_lock);
         (void)std::fwrite(text.data(), 1, text.size(), stdout);
-        if (text.find('\n') != std::string_view::npos) {
+        if ((text.find('\n') != std::string_view::npos && !count_line()) || !try_defer_flush()) {
             (void)std::fflush(stdout);
         }
     }
     void error(std::string_view text) override { error_relay->write(text); }
     void flush() override
     {
+        flush_files.load()();
         if (is_standard_output_a_log) {
             standard({}); // makes a relay flush stdio
         } else {
@@ -132,6 +124,28 @@ struct ProcessOutput final : Output {
         finish_relays();
     }
 
+    // Returns whether the program prints so many lines that they should share system calls.
+    bool count_line()
+    {
+        constexpr std::int64_t max_flushed_lines = 100; // in a second; they cost about 0.1 ms
+        std::int64_t const now = clock.coarse_nanoseconds() / 1'000'000'000;
+        lines = std::exchange(second, now) == now ? lines + 1 : 1;
+        return lines > max_flushed_lines;
+    }
+    bool try_defer_flush()
+    {
+        auto const flush = [this] {
+            is_flush_due = false;
+            if (!flush_stdout_unless_stalled()) {
+                run_on_blocking_pool([] { (void)std::fflush(stdout); });
+            }
+        };
+        if (is_flush_due.exchange(true) || try_flush_later(flush, /*is_urgent=*/false)) {
+            return true;
+        }
+        is_flush_due = false;
+        return false;
+    }
     void finish_relays()
     {
         error_relay->finish();
@@ -154,6 +168,7 @@ struct ProcessOutput final : Output {
             }
         };
         std::construct_at(&standard_lock);
+        is_flush_due = false;
         standard_relay = new LogRelay(STDOUT_FILENO, {as_standard, &describe_log_gap});
         error_relay = new LogRelay(STDERR_FILENO, {as_error, &describe_log_gap});
         all_relays.push_back(standard_relay);
@@ -161,6 +176,10 @@ struct ProcessOutput final : Output {
     }
 
     Lock standard_lock; // keeps the texts that go to standard output from interleaving
+    RealClock clock;
+    std::int64_t second = 0; // of `clock`, in which `lines` have been printed
+    std::int64_t lines = 0;
+    std::atomic<bool> is_flush_due{false};
     LogRelay* standard_relay = nullptr;
     LogRelay* error_relay = nullptr;
     std::vector<LogRelay*> all_relays; // keeps replaced relays reachable for leak checkers
@@ -169,7 +188,11 @@ struct ProcessOutput final : Output {
 ProcessOutput& the_process_output()
 {
     static ProcessOutput* const made = [] {
-        auto const finish = [] { the_process_output().finish_relays(); };
+        auto const finish = [] {
+            flush_files.load()();
+            flush_stdout_unless_stalled();
+            the_process_output().finish_relays();
+        };
         std::atexit(finish);
         ::pthread_atfork(finish, nullptr, [] { the_process_output().reset(); });
         return new ProcessOutput;
@@ -178,6 +201,20 @@ ProcessOutput& the_process_output()
 }
 
 } // namespace
+
+bool flush_stdout_unless_stalled()
+{
+    if (::ftrylockfile(stdout) != 0) {
+        return false;
+    }
+    pollfd writable{STDOUT_FILENO, POLLOUT, 0};
+    bool const is_stalled = ::poll(&writable, 1, 0) != 1;
+    if (writable.revents == POLLOUT) {
+        (void)std::fflush(stdout);
+    }
+    ::funlockfile(stdout);
+    return !is_stalled;
+}
 
 Output& process_output()
 {

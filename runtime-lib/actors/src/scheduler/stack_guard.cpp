@@ -13,6 +13,7 @@
 #include <janus/detail/memory/memory_pool.hpp>
 
 #include "platform/platform.hpp"
+#include "seams/buffered_output.hpp"
 #include "seams/thread_stack.hpp"
 #include "values/assertion.hpp"
 
@@ -36,6 +37,7 @@ void write_error(std::string_view text) noexcept
 
 extern "C" void janus_on_fault(int signal, siginfo_t* info, void*)
 {
+    flush_stdout_unless_stalled();
     auto const address = reinterpret_cast<std::uintptr_t>(info->si_addr);
     if (address >= guarded.begin && address < guarded.end && wait_for_standard_error()) {
         constexpr unsigned timeout_seconds = 2;

@@ -8,6 +8,7 @@
 #include "actor/cold_state.hpp"
 #include "message/runtime.hpp"
 #include "seams/blocking_pool.hpp"
+#include "seams/buffered_output.hpp"
 #include "seams/lock.hpp"
 #include "task/until.hpp"
 
@@ -25,7 +26,12 @@ BlockingJob::~BlockingJob() = default;
 
 void BlockingJob::start(std::shared_ptr<BlockingJob> const& self)
 {
-    run_on_blocking_pool([self] { self->run(); });
+    run_on_blocking_pool([self] {
+        // The work may read what the program has written, or wait for the response to a prompt.
+        flush_files.load()();
+        flush_stdout_unless_stalled();
+        self->run();
+    });
 }
 
 void BlockingJob::finish() noexcept

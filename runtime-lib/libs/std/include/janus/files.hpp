@@ -1,6 +1,6 @@
 #pragma once
-// Files, directories, standard input and child processes. Each operation runs on the blocking pool
-// and returns its errors as values. Await the tasks in an actor, a task or `main`.
+// Files, directories, standard input and child processes. An operation that may block runs on the
+// blocking pool. Errors are values. Await the tasks in an actor, a task or `main`.
 
 #include <cstdint>
 #include <memory>
@@ -34,10 +34,13 @@ public:
     IoTask<String> read() const;
     /// Yields the next line without its newline, or null at the end of the file.
     IoTask<Option<String>> read_line() const;
-    /// Appends `text` to the file. Fails with `Denied` if the file was opened for reading.
+    /// Appends `text` to the file, perhaps through a buffer. Fails with `Denied` if the file was
+    /// opened for reading, and with the error of an earlier write from the buffer.
     IoTask<> write(String text) const;
-    /// Closes the file. It never fails.
+    /// Writes the buffer and closes the file. Fails if buffered text could not be written.
     IoTask<> close() const;
+    /// Replaces a `close` whose result the program drops, and panics instead of failing.
+    IoTask<> close_or_panic() const;
 
     /// Returns the text that `println` shows.
     String to_text() const;

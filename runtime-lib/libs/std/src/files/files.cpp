@@ -2,10 +2,13 @@
 // run on the blocking pool against the node's FileSystem, which a simulation can replace.
 #include <janus/files.hpp>
 
-#include <cstdio>
+#include <array>
+#include <cerrno>
 #include <filesystem>
 #include <string>
 #include <utility>
+
+#include <unistd.h>
 
 #include <fmt/format.h>
 
@@ -14,8 +17,11 @@
 #include <janus/detail/task/spawn_blocking.hpp>
 
 #include "actor/pledge.hpp"
+#include "files/buffered_file.hpp"
 #include "message/runtime.hpp"
 #include "seams/lock.hpp"
+#include "task/until.hpp"
+#include "values/never_destroyed.hpp"
 #include "values/utf8.hpp"
 
 namespace janus {
@@ -45,16 +51,41 @@ Result<std::string, IoError> read_text(detail::FileSystem& files, std::string co
     return content;
 }
 
+// Text in memory that is read from the front.
+struct UnreadText {
+    std::string_view rest() const { return std::string_view(content).substr(position); }
+    Option<String> take_line()
+    {
+        if (rest().empty()) {
+            return none;
+        }
+        std::string_view const line = rest().substr(0, rest().find('\n'));
+        position = std::min(position + line.size() + 1, content.size());
+        return String(line.substr(0, line.size() - (line.ends_with('\r') ? 1 : 0)));
+    }
+
+    std::string content;
+    std::size_t position = 0;
+};
+
+// Lets other actors run now and then, and notices a cancellation, as a wait for the disk does.
+auto yield_if_due()
+{
+    return detail::until([] { return true; }, detail::no_deadline, detail::WaitsFor::io);
+}
+
 } // namespace
 
 // The state that all copies of one open file share.
 struct File::State {
+    Result<void, IoError> take_failure() const { return buffer ? buffer->take_failure() : ok; }
+
     detail::Lock lock;
     std::string path;
-    std::string content; // the whole file, if it was opened for reading
-    std::size_t position = 0;
+    UnreadText text;                              // the whole file, if it was opened for reading
+    std::shared_ptr<detail::BufferedFile> buffer; // null unless it is a regular file for writing
     bool writes = false;
-    bool closed = false;
+    std::atomic<bool> closed{false};
 };
 
 Result<File, IoError> File::open(detail::FileSystem& files, std::string path, std::string mode)
@@ -68,9 +99,11 @@ Result<File, IoError> File::open(detail::FileSystem& files, std::string path, st
         if (content.is_error()) {
             return std::move(content).failure();
         }
-        made.state_->content = *std::move(content);
+        made.state_->text.content = *std::move(content);
     } else if (auto const written = files.write(path, "", mode == "a"); written.is_error()) {
         return written.failure();
+    } else if (&files == &detail::machine_files()) {
+        made.state_->buffer = detail::BufferedFile::open(path);
     }
     return made;
 }
@@ -99,8 +132,7 @@ IoTask<String> File::read() const
         if (state->closed) {
             return IoError{IoError::Closed{}};
         }
-        std::size_t const from = std::exchange(state->position, state->content.size());
-        return String(std::string_view(state->content).substr(from));
+        return String(std::exchange(state->text, {}).rest());
     });
     Result<String, IoError> text = co_await work;
     co_return text;
@@ -108,54 +140,65 @@ IoTask<String> File::read() const
 
 IoTask<Option<String>> File::read_line() const
 {
-    using Line = Result<Option<String>, IoError>;
-    auto work = spawn_blocking([state = state_]() -> Line {
-        if (!state) {
-            return IoError{IoError::Closed{}};
+    std::shared_ptr<State> const state = state_;
+    auto yielding = yield_if_due();
+    co_await yielding;
+    if (state) {
+        if (detail::LockGuard const guard(state->lock); !state->closed) {
+            co_return state->text.take_line();
         }
-        detail::LockGuard const guard(state->lock);
-        if (state->closed) {
-            return IoError{IoError::Closed{}};
-        }
-        std::string_view const rest = std::string_view(state->content).substr(state->position);
-        if (rest.empty()) {
-            return Option<String>();
-        }
-        std::size_t const end = std::min(rest.find('\n'), rest.size());
-        state->position += std::min(end + 1, rest.size());
-        std::string_view const text = rest.substr(0, end);
-        return Option<String>(String(text.substr(0, end - (text.ends_with('\r') ? 1 : 0))));
-    });
-    Line line = co_await work;
-    co_return line;
+    }
+    co_return IoError{IoError::Closed{}};
 }
 
 IoTask<> File::write(String text) const
 {
-    auto work =
-        spawn_blocking([&files = file_system(), state = state_, text]() -> Result<void, IoError> {
-            if (!state) {
-                return IoError{IoError::Closed{}};
-            }
-            detail::LockGuard const guard(state->lock);
-            if (state->closed) {
-                return IoError{IoError::Closed{}};
-            }
-            if (!state->writes) {
-                return IoError{IoError::Denied{}};
-            }
-            return files.write(state->path, text.view(), /*append=*/true);
-        });
+    std::shared_ptr<State> const state = state_;
+    if (!state || state->closed) {
+        co_return IoError{IoError::Closed{}};
+    }
+    if (!state->writes) {
+        co_return IoError{IoError::Denied{}};
+    }
+    if (state->buffer != nullptr) {
+        Task<> storing = detail::wait_for_earlier_commits();
+        co_await storing;
+        if (state->buffer->try_append(text.view())) {
+            co_return ok;
+        }
+    }
+    auto work = spawn_blocking([&files = file_system(), state, text] {
+        Result<void, IoError> const earlier = state->take_failure();
+        return earlier.is_error() ? earlier
+                                  : files.write(state->path, text.view(), /*append=*/true);
+    });
     Result<void, IoError> done = co_await work;
     co_return done;
 }
 
 IoTask<> File::close() const
 {
-    if (state_) {
-        detail::LockGuard const guard(state_->lock);
-        state_->closed = true;
-        state_->content.clear();
+    std::shared_ptr<State> const state = state_;
+    if (!state) {
+        co_return ok;
+    }
+    state->closed = true;
+    if (state->buffer != nullptr && detail::BufferedFile::has_unwritten()) {
+        Shield const shield;
+        Task<> flushing = spawn_blocking([] {}); // every blocking job begins with a flush
+        co_await flushing;
+    }
+    detail::LockGuard const guard(state->lock);
+    state->text = {};
+    co_return state->take_failure();
+}
+
+IoTask<> File::close_or_panic() const
+{
+    String const name = to_text();
+    IoTask<> closing = close();
+    if (Result<void, IoError> const closed = co_await closing; closed.is_error()) {
+        panic("", concat("cannot write ", name, ": ", detail::describe_error(closed.error())), {});
     }
     co_return ok;
 }
@@ -313,27 +356,57 @@ IoTask<> rename_file(String from, String to)
     co_return done;
 }
 
+namespace {
+
+struct StandardInput {
+    // Blocks until there is a line, or the input has ended.
+    void fill()
+    {
+        detail::LockGuard const one_reader(reading);
+        for (std::array<char, 65'536> piece; !is_ready();) {
+            ssize_t const count = ::read(STDIN_FILENO, piece.data(), piece.size());
+            if (count < 0 && errno == EINTR) {
+                continue;
+            }
+            std::string_view const arrived(piece.data(), count < 0 ? 0 : std::size_t(count));
+            std::size_t const whole = arrived.rfind('\n') + 1; // 0 without a line break
+            if (whole != 0 || arrived.empty()) {
+                detail::LockGuard const guard(lock);
+                lines = {std::exchange(unfinished_line, {}).append(arrived.substr(0, whole))};
+                has_ended = arrived.empty();
+            }
+            unfinished_line += arrived.substr(whole);
+        }
+    }
+    bool is_ready()
+    {
+        detail::LockGuard const guard(lock);
+        return has_ended || !lines.rest().empty();
+    }
+
+    detail::Lock reading; // guards `unfinished_line`
+    std::string unfinished_line;
+    detail::Lock lock;
+    UnreadText lines;
+    bool has_ended = false;
+};
+
+} // namespace
+
 Task<Option<String>> next_line()
 {
-    auto work = spawn_blocking([]() -> Option<String> {
-        static detail::Lock one_reader;
-        detail::LockGuard const guard(one_reader);
-        std::string line;
-        // With glibc 2.41, `exit` waits for the lock of a stream, so a reader must not hold it.
-        int byte = 0;
-        while ((byte = getc_unlocked(stdin)) != EOF && byte != '\n') {
-            line += static_cast<char>(byte);
+    auto& input = detail::never_destroyed<StandardInput>();
+    auto yielding = yield_if_due();
+    co_await yielding;
+    for (;;) {
+        if (detail::LockGuard const guard(input.lock);
+            input.has_ended || !input.lines.rest().empty()) {
+            Option<String> const line = input.lines.take_line();
+            co_return line ? Option<String>(detail::without_byte_order_mark(line->view())) : none;
         }
-        if (byte == EOF && line.empty()) {
-            return none;
-        }
-        if (line.ends_with('\r')) {
-            line.pop_back();
-        }
-        return String(detail::without_byte_order_mark(line));
-    });
-    Option<String> line = co_await work;
-    co_return line;
+        Task<> filling = spawn_blocking([&input] { input.fill(); });
+        co_await filling;
+    }
 }
 
 String fs_getcwd()
