@@ -165,22 +165,42 @@ Task<> ClientExchange::write(String part, bool is_last)
                              fmt::format("{} {}", target, part.view()));
     }
     if (is_last && !out.empty()) {
-        bool const has_body =
-            !part.is_empty() || method_ == "POST" || method_ == "PUT" || method_ == "PATCH";
-        out += has_body ? "content-length: " + std::to_string(part.len()) + "\r\n\r\n" : "\r\n";
-        out += part.view();
-    } else {
-        out += out.empty() ? "" : "transfer-encoding: chunked\r\n\r\n";
-        if (is_last || !part.is_empty()) {
-            append_chunk(out, part);
-        }
+        auto writing = write_whole(std::move(out), part);
+        co_await writing;
+        co_return;
     }
-    connection_->write(out);
-    // Do not wait for the last part to be sent, because a server may reject it with an early
-    // response instead of reading it.
-    if (!is_last) {
-        auto sending = connection_->sent(timeout);
-        co_await sending;
+    if (!out.empty()) {
+        connection_->write(out + "transfer-encoding: chunked\r\n\r\n");
+        writer_ = std::make_shared<BodyWriter>(connection_, /*is_chunked=*/true,
+                                               clamped_milliseconds(timeout));
+    }
+    if (is_last) {
+        JANUS_ASSERT(part.is_empty());
+        writer_->end();
+    } else {
+        auto writing = BodyWriter::write(writer_, part);
+        co_await writing;
+    }
+}
+
+// A large body leaves in pieces, because the stream copies what it cannot send at once. Nothing is
+// awaited after an early response, because a server may reject the body instead of reading it.
+Task<> ClientExchange::write_whole(std::string head, String body)
+{
+    constexpr std::size_t piece_bytes = 4 * Connection::chunk_size;
+    bool const has_body =
+        !body.is_empty() || method_ == "POST" || method_ == "PUT" || method_ == "PATCH";
+    head += has_body ? "content-length: " + std::to_string(body.len()) + "\r\n\r\n" : "\r\n";
+    connection_->write(head.append(body.view().substr(0, piece_bytes)));
+    for (std::size_t at = piece_bytes; at < body.view().size(); at += piece_bytes) {
+        connection_->set_reader(&current_cell());
+        auto sending = until(
+            [this] { return connection_->stream().unsent() == 0 || connection_->has_input(); },
+            deadline, WaitsFor::server);
+        if (bool const may_send = co_await sending; !may_send) {
+            fail_with(NetError::Timeout{});
+        }
+        connection_->write(body.view().substr(at, piece_bytes));
     }
 }
 

@@ -52,6 +52,7 @@ private:
     // Parses the received bytes. Returns false if more are needed to make progress.
     bool parse();
     Task<> receive();
+    Task<> write_whole(std::string head, String body);
 
     Network& network_ = Network::of_this_node();
     String const method_;
@@ -59,6 +60,7 @@ private:
     std::string outside_origin_; // set in a simulation if another host has no stand-in
     std::string head_;           // empty once it has been sent
     std::shared_ptr<Connection> connection_;
+    std::shared_ptr<BodyWriter> writer_; // null unless the body is sent in chunks
     std::optional<MessageReader<false>> reader_;
     bool was_reused_ = false;
     bool is_written_ = false;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "net/network.hpp"
+#include "seams/buffered_output.hpp"
 
 namespace janus::detail {
 
@@ -118,39 +119,75 @@ Task<> BodyWriter::write(std::shared_ptr<BodyWriter> self, String part)
     }
     AtExit const claim = claim_exclusive_use(self->is_used_);
     self->has_failed = true; // stays set if this task throws or is cancelled
+    Task<> sending = self->try_buffer(part.view()) ? connection->sent(self->timeout_.millis())
+                                                   : self->send(*connection, part);
+    co_await sending;
+    self->has_failed = false;
+}
+
+Task<> BodyWriter::send(Connection& connection, String part)
+{
     constexpr std::size_t max_write_bytes = 4 * Connection::chunk_size;
-    AtExit const release(nullptr, [&connection](void*) { connection->set_queued_bytes(0); });
+    AtExit const release(nullptr, [&connection](void*) { connection.set_queued_bytes(0); });
     // A small part is not worth the lock that all connections of the node share.
     std::optional<BodyHold> hold;
-    if (Network* const network = connection->limiting_network();
+    if (Network* const network = connection.limiting_network();
         network != nullptr && part.view().size() > max_write_bytes) {
-        hold.emplace(network->held_bodies, *connection, part.view());
+        hold.emplace(network->held_bodies, connection, part.view());
     } else {
-        connection->set_queued_bytes(part.view().size());
+        connection.set_queued_bytes(part.view().size());
     }
     for (std::string_view rest = part.view(); !rest.empty();) {
         std::string_view const next = rest.substr(0, max_write_bytes);
         rest.remove_prefix(next.size());
         std::string chunk;
-        if (self->is_chunked_) {
+        if (is_chunked_) {
             append_chunk(chunk, next);
         }
-        connection->write(self->is_chunked_ ? chunk : next);
-        auto sending = connection->sent(self->timeout_.millis());
+        connection.write(is_chunked_ ? chunk : next);
+        auto sending = connection.sent(timeout_.millis());
         co_await sending;
     }
-    self->has_failed = false;
+}
+
+bool BodyWriter::try_buffer(std::string_view part)
+{
+    LockGuard const guard(lock_);
+    if (buffer_.size() + part.size() >= Connection::chunk_size) {
+        flush();
+    }
+    bool const is_small = part.size() < Connection::chunk_size;
+    if (is_small && !is_flush_due_) {
+        auto const flush_later = [self = shared_from_this()] {
+            LockGuard const later_guard(self->lock_);
+            self->is_flush_due_ = false;
+            self->flush();
+        };
+        is_flush_due_ = try_flush_later(flush_later, /*is_urgent=*/true);
+    }
+    if (is_small && is_flush_due_) {
+        buffer_ += part;
+    }
+    return is_small && is_flush_due_;
+}
+
+void BodyWriter::flush(std::string_view ending)
+{
+    std::string out = std::exchange(buffer_, {});
+    if (is_chunked_ && !out.empty()) {
+        append_chunk(out, std::exchange(out, {}));
+    }
+    if (auto const connection = connection_.lock(); connection && !out.append(ending).empty()) {
+        connection->write(out);
+    }
 }
 
 bool BodyWriter::end()
 {
-    if (is_used_.exchange(true) || has_failed) {
-        return false;
-    }
-    if (is_chunked_) {
-        connection_.lock()->write("0\r\n\r\n");
-    }
-    return true;
+    bool const is_whole = !is_used_.exchange(true) && !has_failed;
+    LockGuard const guard(lock_);
+    flush(is_whole && is_chunked_ ? "0\r\n\r\n" : "");
+    return is_whole;
 }
 
 } // namespace janus::detail

@@ -71,15 +71,16 @@ void append_chunk(std::string& out, std::string_view part);
 // Sets `is_used` until the result is destroyed. Throws NetFailure if another task has set it.
 [[nodiscard]] AtExit claim_exclusive_use(std::atomic<bool>& is_used);
 
-// Writes the body of one response to its connection.
-class BodyWriter {
+// Writes the body of one message to its connection. Small parts share one chunk and one system
+// call, and leave when their writer waits.
+class BodyWriter : public std::enable_shared_from_this<BodyWriter> {
 public:
     /// `timeout` limits the wait for each piece of a write.
     BodyWriter(std::shared_ptr<Connection> const& connection, bool is_chunked, Duration timeout)
         : connection_(connection), is_chunked_(is_chunked), timeout_(timeout)
     {}
 
-    // Writes a part and waits until it has been sent. Throws NetFailure.
+    // Writes a part, and waits while the peer is behind. Throws NetFailure.
     static Task<> write(std::shared_ptr<BodyWriter> self, String part);
     // Ends the body. Returns false if a write has failed or is still running.
     bool end();
@@ -87,10 +88,19 @@ public:
     std::atomic<bool> has_failed{false};
 
 private:
+    // Returns false if the caller must send the part itself. The buffer is then empty.
+    bool try_buffer(std::string_view part);
+    Task<> send(Connection& connection, String part);
+    // Sends the buffered parts, followed by `ending`. The caller holds `lock_`.
+    void flush(std::string_view ending = {});
+
     std::weak_ptr<Connection> const connection_;
     bool const is_chunked_;
     Duration const timeout_;
     std::atomic<bool> is_used_{false};
+    Lock lock_;
+    std::string buffer_;
+    bool is_flush_due_ = false;
 };
 
 } // namespace janus::detail
