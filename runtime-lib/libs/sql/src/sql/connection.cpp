@@ -100,8 +100,8 @@ void check_sql_statement(std::string_view text, bool is_read_only)
     if (skip_sql_spaces(text).empty() || text.find('\0') != text.npos) {
         throw sql_error<Rejected>("the statement is empty, or contains a NUL character");
     }
-    if (String const lower = String(text).to_ascii_lowercase();
-        lower.contains("pg_advisory_lock") || lower.contains("pg_try_advisory_lock")) {
+    String const lower = String(text).to_ascii_lowercase();
+    if (lower.contains("pg_advisory_lock") || lower.contains("pg_try_advisory_lock")) {
         throw sql_error<Rejected>("a session lock would end when the connection returns to the "
                                   "pool; use pg_advisory_xact_lock in a transaction");
     }
@@ -121,8 +121,7 @@ void check_sql_statement(std::string_view text, bool is_read_only)
         throw sql_error<Rejected>("{} cannot be a statement; use the method `transaction`",
                                   word.view());
     }
-    if (String const upper = String(text).to_ascii_uppercase();
-        word == "COPY" && (upper.contains("STDIN") || upper.contains("STDOUT"))) {
+    if (word == "COPY" && (lower.contains("stdin") || lower.contains("stdout"))) {
         throw sql_error<Rejected>(
             "COPY cannot exchange data with the program; use INSERT or SELECT");
     }

@@ -1,5 +1,5 @@
-// A connection to an SQLite database, whose statements run on the connection's thread. SqliteClient
-// runs them with a timeout, and SqliteSession keeps the users of one connection apart.
+// A connection to an SQLite database, whose statements block only the connection's thread.
+// SqliteClient runs them with a timeout, and SqliteSession keeps the users of one connection apart.
 
 #include <algorithm>
 #include <cstdint>
@@ -17,6 +17,7 @@
 #include "seams/lock.hpp"
 #include "seams/threads.hpp"
 #include "sql/connection.hpp"
+#include "sql/movable_call.hpp"
 #include "sql/sqlite_values.hpp"
 #include "sql/values.hpp"
 #include "sqlite/store_file.hpp"
@@ -74,7 +75,7 @@ void report_on_session(sqlite3_context* call, bool is_known, std::int64_t value)
 
 // The users of a pool share its connections, and SQLite cannot clean one. SqliteSession therefore
 // keeps a user from leaving state in a connection, and from reading what an earlier user has left.
-// A session is a transaction, or one statement outside of any. Only the connection's thread uses
+// A session is a transaction, or one statement outside of any. Only the running statement uses
 // this object, which must outlive the connection.
 class SqliteSession {
 public:
@@ -204,7 +205,8 @@ public:
                                      !std::filesystem::exists(file_->path, ignored)) {
             throw SqliteError(SQLITE_CANTOPEN, "the file does not exist");
         }
-        connection_.emplace(file_->path, file_->is_simulated ? simulated_sqlite_vfs() : nullptr);
+        connection_.emplace(file_->path,
+                            file_->is_simulated ? simulated_sqlite_vfs() : worker_leaving_vfs());
         restart_timeout();
         install_handlers();
         // Otherwise a misspelt name in double quotes is taken for a string.
@@ -229,18 +231,19 @@ public:
     {
         statement_ = std::move(statement);
         done_ = std::move(done);
-        return true;
+        if (file_->is_simulated || file_->update || !call_.try_on_worker()) {
+            return true;
+        }
+        report_outcome();
+        return false;
     }
 
     void finish() override
     {
-        if (file_->update && !try_update()) {
-            return;
+        if (!file_->update || try_update()) {
+            call_.finish();
+            report_outcome();
         }
-        SqlOutcome outcome{try_run()};
-        outcome.is_in_transaction = connection_->in_transaction();
-        statement_ = {};
-        std::exchange(done_, nullptr)(std::move(outcome));
     }
 
     void reset() override
@@ -258,7 +261,18 @@ private:
     sqlite3* handle() const { return connection_->handle(); }
     Duration now() const { return file_->is_simulated ? counted_time_ : time_since_boot(); }
     bool must_end() const { return is_abandoned || now() >= deadline_; }
-    static void nap() { EventCount().sleep_for(0, milliseconds(1).micros()); }
+    static void nap()
+    {
+        MovableCall::leave_worker();
+        EventCount().sleep_for(0, milliseconds(1).micros());
+    }
+
+    void report_outcome()
+    {
+        SqlOutcome outcome{std::move(*result_), connection_->in_transaction()};
+        statement_ = {};
+        std::exchange(done_, nullptr)(std::move(outcome));
+    }
 
     void restart_timeout()
     {
@@ -272,6 +286,7 @@ private:
     {
         auto const on_progress = [](void* client) {
             auto& self = *static_cast<SqliteClient*>(client);
+            MovableCall::leave_worker();
             self.counted_time_ += sqlite_time_per_check;
             return !self.is_committing_ && self.must_end() ? 1 : 0;
         };
@@ -484,6 +499,8 @@ private:
     std::shared_ptr<SqliteFile> const file_;
     SqlStatement statement_;
     Done done_;
+    std::optional<Result<SqlRows, SqlError>> result_;
+    MovableCall call_{[this] { result_.emplace(try_run()); }};
     Duration deadline_;
     Duration counted_time_;
     bool is_committing_ = false;
