@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "message/node_directory.hpp"
+#include "values/utf8.hpp"
 
 namespace janus::detail {
 
@@ -47,11 +48,7 @@ ExitReason shortened_for_frame(ExitReason reason)
                          : panicked != nullptr ? &panicked->item0
                                                : nullptr;
     if (text != nullptr && text->view().size() > max_reason_bytes) {
-        std::size_t end = max_reason_bytes;
-        while (end > 0 && (text->view()[end] & 0xC0) == 0x80) { // inside a character of UTF-8
-            --end;
-        }
-        *text = String(text->view().substr(0, end));
+        *text = String(whole_characters(*text, max_reason_bytes));
     }
     return reason;
 }

@@ -13,6 +13,7 @@
 #include "message/runtime.hpp"
 #include "message/signal.hpp"
 #include "store/hashes.hpp"
+#include "values/utf8.hpp"
 
 namespace janus::detail {
 
@@ -67,10 +68,7 @@ std::string shorten_key_text(std::string text)
     if (text.size() <= max_shown) {
         return text;
     }
-    std::size_t cut = max_shown;
-    while (cut > 0 && (static_cast<unsigned char>(text[cut]) & 0xC0) == 0x80) {
-        --cut; // do not split a UTF-8 character
-    }
+    std::size_t const cut = whole_characters(text, max_shown).size();
     return fmt::format("{}... {} more bytes, checksum {:08x})", text.substr(0, cut),
                        text.size() - cut, static_cast<std::uint32_t>(checksum_of(text)));
 }

@@ -67,6 +67,14 @@ public:
         }
     }
 
+    /// Returns a string of `size` bytes, all of which `write(char*)` must set.
+    template <class Write> static String written(std::size_t size, Write write)
+    {
+        String made;
+        write(made.allocate(size));
+        return made;
+    }
+
     /// Returns a view that is valid until this object is changed, moved or destroyed.
     std::string_view view() const noexcept
     {
@@ -248,7 +256,7 @@ private:
         return {stored<char*>(0), stored<std::size_t>(size_at)};
     }
     void assign_shared(std::string_view text);
-    void reserve(std::size_t size); // allocates capacity for an empty string
+    char* allocate(std::size_t size); // gives an empty string this size, and returns its bytes
     void adopt(Buffer* buffer, std::size_t size, std::uint32_t offset = 0) noexcept;
     // Returns `text`, which must be a part of `view()`, as a string.
     String part(std::string_view text) const

@@ -48,16 +48,17 @@ struct String::Buffer {
 
 void String::assign_shared(std::string_view text)
 {
-    Buffer* const made = Buffer::create(text.size());
-    std::memcpy(made->text(), text.data(), text.size());
-    adopt(made, text.size());
+    std::memcpy(allocate(text.size()), text.data(), text.size());
 }
 
-void String::reserve(std::size_t size)
+char* String::allocate(std::size_t size)
 {
-    if (size > inline_capacity) {
-        adopt(Buffer::create(size), 0);
+    if (size <= inline_capacity) {
+        set_inline_size(size);
+        return bytes_;
     }
+    adopt(Buffer::create(size), size);
+    return stored<char*>(0);
 }
 
 void String::adopt(Buffer* buffer, std::size_t size, std::uint32_t offset) noexcept
@@ -313,10 +314,7 @@ Option<std::tuple<String, String>> String::around(std::size_t at, std::size_t si
 
 template <class Convert> String String::map_bytes(Convert convert) const
 {
-    String made = is_shared() ? String(view()) : *this;
-    std::string_view const text = made.view();
-    std::ranges::transform(text, const_cast<char*>(text.data()), convert);
-    return made;
+    return written(view().size(), [&](char* out) { std::ranges::transform(view(), out, convert); });
 }
 
 String String::pad_start(std::int64_t width, std::string_view fill) const
@@ -412,20 +410,19 @@ String String::replace(std::string_view from, std::string_view to) const
 
 String String::repeat(std::int64_t count) const
 {
-    String made;
     if (count <= 0 || view().empty()) {
-        return made;
+        return {};
     }
     auto const times = static_cast<std::size_t>(count);
     if (times > static_cast<std::size_t>(PTRDIFF_MAX) / view().size()) {
         throw std::bad_alloc();
     }
-    // Allocate everything first, so that an oversized result fails before it fills the memory.
-    made.reserve(times * view().size());
-    for (std::int64_t i = 0; i < count; ++i) {
-        made += view();
-    }
-    return made;
+    std::size_t const size = times * view().size();
+    return written(size, [&](char* out) {
+        for (std::size_t done = view().copy(out, size); done < size; done *= 2) {
+            std::memcpy(out + done, out, std::min(done, size - done));
+        }
+    });
 }
 
 List<String> String::split(std::string_view separator) const
@@ -521,6 +518,10 @@ List<char32_t> String::chars() const
 
 std::int64_t String::char_count() const noexcept
 {
+    if (is_valid_utf8()) {
+        return std::ranges::count_if(view(),
+                                     [](char byte) { return detail::begins_character(byte); });
+    }
     std::int64_t count = 0;
     for (std::string_view rest = view(); !rest.empty(); ++count) {
         rest.remove_prefix(detail::decode_utf8(rest).size);
@@ -639,7 +640,7 @@ Result<String, DecodeError> Bytes::to_string() const
 
 String Bytes::to_string_lossy() const
 {
-    return String(detail::as_utf8(view()));
+    return detail::is_utf8(view()) ? String(view()) : String(detail::as_utf8(view()));
 }
 
 } // namespace janus

@@ -176,12 +176,6 @@ struct Spec {
 // The number of decimals if the specifier has none, as in `printf`.
 constexpr int default_decimals = 6;
 
-// In UTF-8, each further byte of a character has the form 10xxxxxx.
-bool begins_character(char byte)
-{
-    return (static_cast<unsigned char>(byte) & 0xC0) != 0x80;
-}
-
 bool is_align(char c)
 {
     return c == '<' || c == '>' || c == '^';

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstring>
 #include <iterator>
 #include <span>
@@ -93,6 +94,9 @@ void write_char(std::string& out, char32_t value)
 
 std::string as_utf8(std::string_view text)
 {
+    if (is_utf8(text)) {
+        return std::string(text);
+    }
     std::string made;
     while (!text.empty()) {
         Decoded const next = decode_utf8(text);
@@ -125,18 +129,41 @@ std::string escape_controls(std::string_view text)
     return made;
 }
 
+// Each rule of RFC 3629, section 4, concerns a byte and the three before it, so sixteen bytes are
+// checked at once. Zeros surround the text, and reveal a character that is cut off at the end.
 bool is_utf8(std::string_view text) noexcept
 {
-    auto const beyond_ascii =
-        std::ranges::find_if(text, [](char byte) { return (byte & 0x80) != 0; });
-    for (std::string_view rest(beyond_ascii, text.end()); !rest.empty();) {
-        auto const next = decode_utf8(rest);
-        if (!next.valid) {
-            return false;
+    using Block = unsigned char __attribute__((vector_size(16)));
+    using Signed = signed char __attribute__((vector_size(16)));
+    constexpr std::size_t context = 3;
+    Signed wrong{};
+    for (std::size_t at = 0; at <= text.size(); at += sizeof(Block)) {
+        char padded[context + sizeof(Block)];
+        char const* bytes = text.data() + at;
+        if (at == 0 || text.size() - at < sizeof(Block)) [[unlikely]] {
+            std::size_t const known = at == 0 ? 0 : context;
+            std::ranges::fill(padded, '\0');
+            text.copy(padded + context - known, known + sizeof(Block), at - known);
+            bytes = padded + context;
         }
-        rest.remove_prefix(next.size);
+        auto const before = [bytes](std::ptrdiff_t distance) {
+            Block block;
+            std::memcpy(&block, bytes - distance, sizeof block);
+            return block;
+        };
+        auto const has = [](Block block, unsigned char bits) { return (block & bits) == bits; };
+        Block const byte = before(0);
+        Block const last = before(1);
+        auto const value = std::bit_cast<Signed>(byte); // SSE2 compares only signed bytes.
+        wrong |= (value < std::int8_t(0xC0)) ^
+                 (has(last, 0xC0) | has(before(2), 0xE0) | has(before(3), 0xF0));
+        wrong |= ((byte & 0xFE) == 0xC0) | (byte >= 0xF5);
+        // 0xE0 and 0xF0 need a high second byte, because the form would be overlong. 0xED and 0xF4
+        // need a low one, because of the surrogates and the end of Unicode.
+        wrong |= last == (std::bit_cast<Block>((value > std::int8_t(0x9F)) & 0x0D) | 0xE0);
+        wrong |= last == (std::bit_cast<Block>((value > std::int8_t(0x8F)) & 0x04) | 0xF0);
     }
-    return true;
+    return std::bit_cast<u128>(wrong) == 0;
 }
 
 // -- quoting for JSON
@@ -152,20 +179,27 @@ constexpr auto is_plain_byte = [] {
     return plain;
 }();
 
-/// Returns true if no byte needs an escape or a check. It examines eight bytes at a time: the top
-/// bit of a byte is set by subtracting more than its value.
-bool is_plain_text(std::string_view text)
+/// Copies the text, and returns true if no byte needs an escape or a check. It examines eight bytes
+/// at a time: the top bit of a byte is set by subtracting more than its value.
+inline bool copy_plain_text(std::string_view text, char* out)
 {
     constexpr std::uint64_t ones = 0x0101'0101'0101'0101;
+    std::uint64_t word = 0;
     std::uint64_t special = 0;
-    for (std::uint64_t word = 0; text.size() >= sizeof word; text.remove_prefix(sizeof word)) {
-        std::memcpy(&word, text.data(), sizeof word);
+    if (text.size() < sizeof word) {
+        return std::ranges::all_of(text, [&](char byte) {
+            *out++ = byte;
+            return is_plain_byte[static_cast<unsigned char>(byte)];
+        });
+    }
+    for (std::size_t next = 0; next < text.size(); next += sizeof word) {
+        std::size_t const at = std::min(next, text.size() - sizeof word); // The last word overlaps.
+        std::memcpy(&word, text.data() + at, sizeof word);
+        std::memcpy(out + at, &word, sizeof word);
         special |= word | (word - ones * ' ') | ((word ^ ones * '"') - ones) |
                    ((word ^ ones * '\\') - ones);
     }
-    return (special & ones * 0x80) == 0 && std::ranges::all_of(text, [](char byte) {
-               return is_plain_byte[static_cast<unsigned char>(byte)];
-           });
+    return (special & ones * 0x80) == 0;
 }
 
 void append_json_string(std::string& out, std::string_view text, ControlEscapes escapes)
@@ -196,18 +230,36 @@ void append_json_string(std::string& out, std::string_view text, ControlEscapes 
     out.append(text, written) += '"';
 }
 
+// Appends a JSON string. The comma before it and the colon after it have the size 0 or 1.
+inline void append_between(std::string& out, std::size_t comma, std::string_view text,
+                           std::size_t colon)
+{
+    std::size_t const start = out.size() + comma;
+    std::size_t const end = start + text.size() + 2;
+    bool is_plain = false;
+    out.resize_and_overwrite(end + colon, [&](char* bytes, std::size_t size) {
+        bytes[start - comma] = ',';
+        bytes[size - 1] = ':';
+        bytes[start] = bytes[end - 1] = '"';
+        is_plain = copy_plain_text(text, bytes + start + 1);
+        return is_plain ? size : start;
+    });
+    if (!is_plain) {
+        append_json_string(out, text, ControlEscapes::shortest);
+        out.append(colon, ':');
+    }
+}
+
 } // namespace
 
 void write_json_text(std::string& out, std::string_view text)
 {
-    if (!is_plain_text(text)) {
-        return append_json_string(out, text, ControlEscapes::shortest);
-    }
-    std::size_t const start = out.size();
-    out.resize_and_overwrite(start + text.size() + 2, [&](char* bytes, std::size_t) {
-        bytes[start] = bytes[start + text.size() + 1] = '"';
-        return start + text.copy(bytes + start + 1, text.size()) + 2;
-    });
+    append_between(out, 0, text, 0);
+}
+
+void write_json_key(std::string& out, std::string_view text, bool is_first)
+{
+    append_between(out, is_first ? 0 : 1, text, 1);
 }
 
 std::string json_quoted(std::string_view text, ControlEscapes escapes)

@@ -24,6 +24,21 @@ bool is_utf8(std::string_view text) noexcept;
 /// Returns the text with U+FFFD in place of each invalid byte.
 std::string as_utf8(std::string_view text);
 
+/// Returns false for the further bytes of a character, which have the form 10xxxxxx.
+inline bool begins_character(char byte)
+{
+    return (byte & 0xC0) != 0x80;
+}
+
+/// Returns the longest prefix of at most `max_bytes` that does not end inside a character.
+inline std::string_view whole_characters(std::string_view text, std::size_t max_bytes)
+{
+    while (max_bytes > 0 && max_bytes < text.size() && !begins_character(text[max_bytes])) {
+        --max_bytes;
+    }
+    return text.substr(0, max_bytes);
+}
+
 /// Returns the text without the byte order mark that Windows puts before UTF-8.
 inline std::string_view without_byte_order_mark(std::string_view text)
 {

@@ -7,6 +7,7 @@
 #include <janus/values.hpp>
 
 #include "panic_code.hpp"
+#include "values/utf8.hpp"
 
 using janus::Bytes;
 using janus::List;
@@ -183,4 +184,53 @@ TEST_CASE("bytes are a value of bytes", "[values][bytes]")
     CHECK((copy + copy).len() == 6);
     CHECK(copy.contains(Bytes("i\xFF")));
     CHECK(panic_code([&] { (void)copy[3]; }) == "P001");
+}
+
+TEST_CASE("checking UTF-8 in blocks agrees with decoding it", "[values][string]")
+{
+    // These are the bytes on both sides of each limit in RFC 3629.
+    constexpr std::string_view limits = "\x7F\x80\x8F\x90\x9F\xA0\xBF\xC0\xC1\xC2\xDF\xE0\xE1\xEC"
+                                        "\xED\xEE\xEF\xF0\xF1\xF3\xF4\xF5\xFF";
+    auto const compare = [](std::string const& text) {
+        bool is_valid = true;
+        std::int64_t count = 0;
+        for (std::string_view rest = text; !rest.empty(); ++count) {
+            janus::detail::Decoded const next = janus::detail::decode_utf8(rest);
+            is_valid = is_valid && next.valid;
+            rest.remove_prefix(next.size);
+        }
+        if (janus::detail::is_utf8(text) != is_valid || janus::String(text).char_count() != count) {
+            FAIL(janus::to_text(janus::Bytes(text)).to_std());
+        }
+    };
+    for (std::size_t const start : {0U, 12U, 13U, 14U, 15U, 16U, 28U, 29U, 30U, 31U}) {
+        for (char const first : limits) {
+            for (char const second : limits) {
+                std::string text = std::string(start, 'a') + first;
+                compare(text);
+                for (char const next : {second, '\x80', '\xBF', '\x80'}) {
+                    compare(text += next);
+                    compare(text + std::string(20, 'z'));
+                }
+            }
+        }
+    }
+}
+
+TEST_CASE("a text is cut only between characters", "[values][string]")
+{
+    CHECK(janus::detail::whole_characters("aé", 2) == "a");
+    CHECK(janus::detail::whole_characters("aé", 3) == "aé");
+    CHECK(janus::detail::whole_characters("aé", 9) == "aé");
+    CHECK(janus::detail::whole_characters("\x80\x80\x80", 2).empty());
+}
+
+TEST_CASE("repeat makes any number of copies", "[values][string]")
+{
+    for (std::string const part : {"x", "abc", "a part that is not stored inline"}) {
+        std::string expected;
+        for (int count = 0; count < 70; ++count, expected += part) {
+            REQUIRE(janus::String(part).repeat(count).view() == expected);
+        }
+    }
 }

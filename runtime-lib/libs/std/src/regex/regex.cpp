@@ -81,12 +81,11 @@ public:
     }
 
 private:
-    // Returns whether an empty match touches the previous match, or divides a character. In UTF-8,
-    // the later bytes of a character have the form 10xxxxxx.
+    // Returns whether an empty match touches the previous match, or divides a character.
     bool skips_empty_match_at(std::size_t at) const
     {
         return (has_matched_ && at == end_) ||
-               (at > 0 && at < text_.size() && (text_[at] & 0xC0) == 0x80);
+               (at > 0 && at < text_.size() && !detail::begins_character(text_[at]));
     }
 
     re2::RE2 const& pattern_;

@@ -9,6 +9,7 @@
 
 #include "codec/encoded_fields.hpp"
 #include "values/error_text.hpp"
+#include "values/utf8.hpp"
 #include "workflows/workflows.hpp"
 
 namespace janus::detail {
@@ -117,11 +118,7 @@ String shorten_error_text(std::string_view text)
     if (text.size() <= max_error_text_bytes) {
         return String(text);
     }
-    std::size_t size = max_error_text_bytes;
-    while (size > 0 && (text[size] & 0xc0) == 0x80) { // inside a character
-        --size;
-    }
-    return String(fmt::format("{}…", text.substr(0, size)));
+    return String(fmt::format("{}…", whole_characters(text, max_error_text_bytes)));
 }
 
 std::int64_t WorkflowField::due_time() const

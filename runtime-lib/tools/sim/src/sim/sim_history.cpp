@@ -16,6 +16,7 @@
 #include "message/dead_letter.hpp"
 #include "message/runtime.hpp"
 #include "spans/span.hpp"
+#include "values/utf8.hpp"
 
 namespace janus::detail {
 
@@ -215,11 +216,7 @@ void write_any_value(std::string& out, void const* value, WireType const& type)
 std::string shorten_value_text(std::string text)
 {
     if (text.size() > max_message_text) {
-        std::size_t end = max_message_text;
-        while ((text[end] & 0xC0) == 0x80) { // never cut inside a UTF-8 sequence
-            --end;
-        }
-        text.resize(end);
+        text.resize(whole_characters(text, max_message_text).size());
         text += "…";
     }
     return text;

@@ -45,6 +45,8 @@ void write_char(std::string& out, char32_t value);
 void write_quoted(std::string& out, std::string_view text);
 void write_json_text(std::string& out, std::string_view text);
 void write_bytes(std::string& out, std::string_view bytes);
+/// Appends a comma unless `is_first`, and then a JSON string and a colon.
+void write_json_key(std::string& out, std::string_view text, bool is_first);
 
 /// Appends the text of any value. With `nested`, as inside a container, a string is quoted.
 template <class T> void write_text(std::string& out, T const& value, bool nested);
