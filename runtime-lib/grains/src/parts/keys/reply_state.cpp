@@ -5,6 +5,9 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <janus/codec.hpp>
 #include <janus/detail/codec/state_parts.hpp>
 #include <janus/encoding.hpp>
@@ -208,7 +211,7 @@ std::size_t size_of_entry(CallKey const& key, StoredReply const& reply)
 CallKey with_bounded_caller(CallKey key)
 {
     if (has_long_caller(key)) {
-        key.caller = hex_encode(crypto_sha256(*key.caller));
+        key.caller = String(fmt::format("{:02x}", fmt::join(crypto_sha256(*key.caller), "")));
         key.is_caller_digested = true;
     }
     return key;

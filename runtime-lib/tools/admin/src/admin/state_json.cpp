@@ -32,8 +32,6 @@ using detail::append_varint;
 using detail::ByteCursor;
 using detail::WireKind;
 
-constexpr char const* hex_digits = "0123456789abcdef";
-
 template <class T> json::value json_of_number(Type type, T number)
 {
     if (!detail::fits<std::int64_t>(number)) {
@@ -307,13 +305,7 @@ json::value json_of_timestamp(Timestamp time)
 
 std::string hexadecimal(std::string_view bytes)
 {
-    std::string digits(2 * bytes.size(), '0');
-    char* next = digits.data();
-    for (char const byte : bytes) {
-        *next++ = hex_digits[static_cast<unsigned char>(byte) >> 4];
-        *next++ = hex_digits[byte & 15];
-    }
-    return digits;
+    return hex_encode(String(bytes));
 }
 
 // -- JSON to bytes
@@ -638,28 +630,11 @@ std::optional<Timestamp> timestamp_of_json(json::value const& value)
 
 std::string from_hexadecimal(std::string const& digits)
 {
-    static constexpr auto values = [] {
-        std::array<int, 256> all{};
-        all.fill(-1);
-        for (std::size_t value = 0; value < 16; ++value) {
-            auto const digit = static_cast<std::size_t>(hex_digits[value]);
-            all[digit] = all[value < 10 ? digit : digit - 'a' + 'A'] = static_cast<int>(value);
-        }
-        return all;
-    }();
-    std::string bytes(digits.size() / 2, '\0');
-    int all_bits = digits.size() % 2 == 0 ? 0 : -1;
-    char const* next = digits.data();
-    for (char& byte : bytes) {
-        int const high = values[static_cast<unsigned char>(*next++)];
-        int const both = high * 16 | values[static_cast<unsigned char>(*next++)];
-        all_bits |= both;
-        byte = static_cast<char>(both);
-    }
-    if (all_bits < 0) {
+    Result<Bytes, DecodeError> const bytes = hex_decode(digits);
+    if (bytes.is_error()) {
         throw Problem("bytes are written as pairs of hexadecimal digits");
     }
-    return bytes;
+    return std::string(bytes->view());
 }
 
 // -- tables
