@@ -68,8 +68,8 @@ struct ToBoostJson {
     json::value operator()(detail::JsonNode::Object object) const
     {
         json::object made;
-        for (std::size_t i = 0; i < object.size; ++i) {
-            made.emplace(object.key(i), std::visit(*this, object.value(i).content));
+        for (std::size_t i = 0; i < object.size(); ++i) {
+            made.emplace(object.key(i), std::visit(*this, object.values[i].content));
         }
         return made;
     }

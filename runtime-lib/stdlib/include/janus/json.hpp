@@ -73,7 +73,7 @@ public:
     /// Returns "null", "bool", "number", "string", "array" or "object".
     String kind() const;
     /// Returns a member of an object, or null if the key is absent or this is not an object.
-    Option<JsonValue> get(String const& key) const;
+    Option<JsonValue> get(std::string_view key) const;
     /// Returns an element of an array, or null if it is absent or this is not an array.
     Option<JsonValue> at(std::int64_t index) const;
     /// Returns the number of elements or members, and 0 for a value of any other kind.
@@ -106,6 +106,14 @@ public:
     }
 
 private:
+    // Returns the value at a node of this document, which shares ownership of the whole document.
+    JsonValue part(void const* node) const
+    {
+        JsonValue made;
+        made.value_ = std::shared_ptr<void const>(value_, node);
+        return made;
+    }
+
     // Points to a `detail::JsonNode`. It may be null for the JSON value `null`.
     std::shared_ptr<void const> value_;
 };
@@ -170,8 +178,9 @@ public:
 
     void next()
     {
-        out_ += first_ ? "" : ",";
-        first_ = false;
+        if (!take_and_reset(first_)) {
+            out_ += ',';
+        }
     }
     /// Writes a key that is a JSON string already.
     void quoted_key(std::string_view quoted)
@@ -180,12 +189,7 @@ public:
         out_ += quoted;
         out_ += ':';
     }
-    void key(std::string_view name)
-    {
-        next();
-        write_json_text(out_, name);
-        out_ += ':';
-    }
+    void key(std::string_view name) { write_json_key(out_, name, take_and_reset(first_)); }
 
 private:
     std::string& out_;
@@ -279,10 +283,10 @@ void write_json_fields(std::string& out, T const& record, JsonNames const& names
 /// Writes an integer. One beyond 64 bits is written as a string, because parsers would round it.
 template <class T> void write_json_integer(std::string& out, T value)
 {
-    bool const is_exact = fits<std::int64_t>(value) || fits<std::uint64_t>(value);
-    out += is_exact ? "" : "\"";
-    write_number(out, value);
-    out += is_exact ? "" : "\"";
+    if (fits<std::int64_t>(value) || fits<std::uint64_t>(value)) {
+        return write_number(out, value);
+    }
+    write_json_text(out, to_text(value).view());
 }
 
 template <class T> void write_json(std::string& out, T const& value)

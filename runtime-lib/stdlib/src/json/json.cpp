@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <forward_list>
 #include <limits>
+#include <memory_resource>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -19,7 +20,6 @@
 #include <janus/detail/wire/error_codec.hpp>
 #include <janus/json.hpp>
 
-#include "values/assertion.hpp"
 #include "values/utf8.hpp"
 #include "wire/wire_values.hpp"
 #include "json/json_reader.hpp"
@@ -39,17 +39,23 @@ constexpr std::size_t max_json_depth = 512;
 constexpr std::size_t max_unindexed_members = 16;
 
 // A text can have a node in every second byte, and parsing takes up to this much memory for each.
-constexpr std::size_t bytes_per_node = 3 * sizeof(JsonNode);
+constexpr std::size_t bytes_per_node = 4 * sizeof(JsonNode);
 // Smaller documents do not count towards `parsed_nodes`, which all threads share.
 constexpr std::size_t nodes_per_charge = 4'096;
 constinit std::atomic<std::size_t> parsed_nodes{0}; // of the documents that are being parsed
 
 // Owns what the nodes refer to. It is flat, so that destroying a deep document needs no recursion.
 struct JsonDocument {
+    // Nodes usually take about twice as much memory as their text.
+    explicit JsonDocument(std::string_view source)
+        : text(source), memory(std::min(2 * source.size() + sizeof(JsonNode), max_first_block))
+    {}
+
+    static constexpr std::size_t max_first_block = 16 << 20; // A long text may have few nodes.
     JsonNode root;
-    std::string strings; // the bytes of all keys and strings
-    std::vector<std::vector<JsonNode>> node_lists;
-    std::forward_list<JsonNode::Object::Index> indexes;
+    std::string const text;                     // has the keys and strings without escapes
+    std::pmr::monotonic_buffer_resource memory; // has the other keys and strings, and the nodes
+    std::forward_list<JsonNode::Keys::Index> indexes;
 };
 
 // Returns the double that is nearest to a number of any length. A number out of range becomes zero
@@ -112,11 +118,7 @@ public:
     static constexpr std::size_t max_key_size = SIZE_MAX;
     static constexpr std::size_t max_string_size = SIZE_MAX;
 
-    // A decoded string is never longer than its source, so the strings never move in memory.
-    JsonBuilder(JsonDocument& document, std::size_t text_size) : document_(document)
-    {
-        document_.strings.reserve(text_size);
-    }
+    explicit JsonBuilder(JsonDocument& document) : document_(document) {}
     JsonBuilder(JsonBuilder const&) = delete;
     ~JsonBuilder()
     {
@@ -134,24 +136,14 @@ public:
     bool on_object_begin(JsonFailure&) { return true; }
     bool on_object_end(std::size_t size, JsonFailure&)
     {
-        JsonNode* const nodes = pop_nodes(2 * size);
-        JsonNode::Object object{.keys_and_values = nodes};
-        JsonNode::Object::Index* positions = nullptr;
-        if (size > max_unindexed_members) {
-            object.positions = positions = &document_.indexes.emplace_front();
-            positions->reserve(size);
+        JsonNode* const values = pop_nodes(size);
+        std::span<std::string_view const> const names = std::span(names_).last(size);
+        JsonNode::Keys const*& keys = recent_keys_[size % recent_keys_.size()];
+        if (keys == nullptr || !std::ranges::equal(names, keys->names)) {
+            keys = unique_keys(names, values);
         }
-        // A repeated key keeps its first position and gets its last value.
-        for (std::size_t member = 0; member < size; ++member) {
-            std::string_view const key = object.key(member);
-            std::size_t const position =
-                positions != nullptr ? positions->try_emplace(key, object.size).first->second
-                                     : object.position_of(key);
-            object.size += position == object.size ? 1 : 0;
-            nodes[2 * position] = nodes[2 * member];
-            nodes[2 * position + 1] = nodes[2 * member + 1];
-        }
-        return push(object);
+        names_.resize(names_.size() - size);
+        return push(JsonNode::Object{keys, values});
     }
     bool on_array_begin(JsonFailure&) { return true; }
     bool on_array_end(std::size_t size, JsonFailure&)
@@ -162,22 +154,18 @@ public:
     {
         return on_string_part(part, size, failure);
     }
-    bool on_key(JsonText end, std::size_t size, JsonFailure& failure)
+    bool on_key(JsonText end, std::size_t, JsonFailure&)
     {
-        return on_string(end, size, failure);
+        count_node();
+        names_.push_back(whole_string(end));
+        return true;
     }
     bool on_string_part(JsonText part, std::size_t, JsonFailure&)
     {
-        JANUS_ASSERT(part.size() <= document_.strings.capacity() - document_.strings.size());
-        document_.strings.append(part.data(), part.size());
+        unescaped_.append(part.data(), part.size());
         return true;
     }
-    bool on_string(JsonText end, std::size_t size, JsonFailure& failure)
-    {
-        on_string_part(end, size, failure);
-        std::string_view const all = document_.strings;
-        return push(all.substr(std::exchange(string_start_, all.size())));
-    }
+    bool on_string(JsonText end, std::size_t, JsonFailure&) { return push(whole_string(end)); }
     bool on_number_part(JsonText, JsonFailure&) { return true; }
     bool on_int64(std::int64_t number, JsonText digits, JsonFailure&)
     {
@@ -199,13 +187,17 @@ public:
     bool on_comment(JsonText, JsonFailure&) { return true; }
 
 private:
-    bool push(auto content)
+    void count_node()
     {
         if (++nodes_ % nodes_per_charge == 0 &&
             (parsed_nodes += nodes_per_charge) * bytes_per_node > max_value_block()) {
             throw TooManyNodes();
         }
-        stack_.push_back(JsonNode{content});
+    }
+    bool push(auto content)
+    {
+        count_node();
+        stack_.emplace_back().content.emplace<decltype(content)>(content);
         return true;
     }
     // Also records the exact integer that the digits denote, which the double may have rounded.
@@ -219,22 +211,57 @@ private:
         }
         return true;
     }
+    // Boost passes a string without escapes as one piece of the text, and uses a buffer otherwise.
+    std::string_view whole_string(std::string_view end)
+    {
+        std::string const& text = document_.text;
+        if (unescaped_.empty() && std::less()(text.data(), end.data()) &&
+            std::less()(end.data(), text.data() + text.size())) [[likely]] {
+            return end;
+        }
+        std::string const whole = std::exchange(unescaped_ += end, {});
+        return {keep(std::span(whole)), whole.size()};
+    }
+    // A repeated key keeps its first position and gets its last value.
+    JsonNode::Keys const* unique_keys(std::span<std::string_view const> names, JsonNode* values)
+    {
+        std::string_view* const kept = keep(names);
+        JsonNode::Keys::Index* const positions =
+            names.size() > max_unindexed_members ? &document_.indexes.emplace_front(names.size())
+                                                 : nullptr;
+        JsonNode::Keys keys{.positions = positions};
+        for (std::size_t member = 0; member < names.size(); ++member) {
+            std::size_t const size = keys.names.size();
+            std::size_t const position =
+                positions != nullptr ? positions->try_emplace(names[member], size).first->second
+                                     : keys.position_of(names[member]);
+            keys.names = {kept, std::max(size, position + 1)};
+            kept[position] = names[member];
+            values[position] = values[member];
+        }
+        return keep(std::span<JsonNode::Keys const>(&keys, 1));
+    }
     // Moves the last nodes of the stack into the document, and returns the first of them.
     JsonNode* pop_nodes(std::size_t count)
     {
-        if (count == 0) {
-            return nullptr;
-        }
-        auto const first = stack_.end() - static_cast<std::ptrdiff_t>(count);
-        JsonNode* const nodes = document_.node_lists.emplace_back(first, stack_.end()).data();
-        stack_.erase(first, stack_.end());
+        JsonNode* const nodes = keep(std::span<JsonNode const>(stack_).last(count));
+        stack_.resize(stack_.size() - count);
         return nodes;
+    }
+    template <class T> T* keep(std::span<T const> parts)
+    {
+        auto* const kept =
+            static_cast<T*>(document_.memory.allocate(parts.size_bytes(), alignof(T)));
+        std::uninitialized_copy(parts.begin(), parts.end(), kept);
+        return kept;
     }
 
     JsonDocument& document_;
-    std::vector<JsonNode> stack_; // the parts of the arrays and objects that are still open
+    std::vector<JsonNode> stack_;         // the parts of the arrays and objects that are still open
+    std::vector<std::string_view> names_; // the keys of those objects
+    std::array<JsonNode::Keys const*, 32> recent_keys_{}; // by the number of members
     std::size_t nodes_ = 0;
-    std::size_t string_start_ = 0; // where the next string begins in `document_.strings`
+    std::string unescaped_; // the start of a string that arrives in parts
 };
 
 } // namespace
@@ -243,11 +270,11 @@ std::shared_ptr<JsonNode const> read_json(std::string_view text, std::size_t& re
                                           boost::system::error_code& error)
 try {
     text = without_byte_order_mark(text);
-    auto const document = std::make_shared<JsonDocument>();
+    auto const document = std::make_shared<JsonDocument>(text);
     boost::json::parse_options options;
     options.max_depth = max_json_depth;
-    boost::json::basic_parser<JsonBuilder> parser(options, *document, text.size());
-    read = parser.write_some(/*more=*/false, text.data(), text.size(), error);
+    boost::json::basic_parser<JsonBuilder> parser(options, *document);
+    read = parser.write_some(/*more=*/false, document->text.data(), text.size(), error);
     if (!error && read < text.size()) {
         error = boost::json::error::extra_data;
     }
@@ -295,9 +322,9 @@ void write(std::string& out, JsonNode const& node)
 {
     if (auto const* const object = std::get_if<JsonNode::Object>(&node.content)) {
         detail::JsonParts parts(out, '{', '}');
-        for (std::size_t i = 0; i < object->size; ++i) {
+        for (std::size_t i = 0; i < object->size(); ++i) {
             parts.key(object->key(i));
-            write(out, object->value(i));
+            write(out, object->values[i]);
         }
     } else if (auto const* const array = std::get_if<JsonNode::Array>(&node.content)) {
         detail::JsonParts parts(out, '[', ']');
@@ -308,9 +335,9 @@ void write(std::string& out, JsonNode const& node)
     } else if (auto const* const text = std::get_if<std::string_view>(&node.content)) {
         detail::write_json_text(out, *text);
     } else if (auto const* const whole = std::get_if<std::int64_t>(&node.content)) {
-        out += std::to_string(*whole);
+        detail::write_signed(out, *whole);
     } else if (auto const* const large = std::get_if<std::uint64_t>(&node.content)) {
-        out += std::to_string(*large);
+        detail::write_unsigned(out, *large);
     } else if (auto const* const number = std::get_if<double>(&node.content)) {
         write_number(out, *number);
     } else if (auto const* const truth = std::get_if<bool>(&node.content)) {
@@ -336,12 +363,12 @@ bool are_equal_contents(JsonNode::Array const& a, JsonNode::Array const& b)
 // The order of the members does not matter.
 bool are_equal_contents(JsonNode::Object const& a, JsonNode::Object const& b)
 {
-    if (a.size != b.size) {
+    if (a.size() != b.size()) {
         return false;
     }
-    for (std::size_t i = 0; i < a.size; ++i) {
-        std::size_t const other = b.position_of(a.key(i));
-        if (other == b.size || !are_equal_nodes(a.value(i), b.value(other))) {
+    for (std::size_t i = 0; i < a.size(); ++i) {
+        JsonNode const* const other = b.find(a.key(i));
+        if (other == nullptr || !are_equal_nodes(a.values[i], *other)) {
             return false;
         }
     }
@@ -389,20 +416,11 @@ String JsonValue::kind() const
     return names[node_at(value_).content.index()];
 }
 
-// The result shares ownership of the whole document.
-Option<JsonValue> JsonValue::get(String const& key) const
+Option<JsonValue> JsonValue::get(std::string_view key) const
 {
     auto const* const object = content_if<JsonNode::Object>(value_);
-    if (!object) {
-        return none;
-    }
-    std::size_t const position = object->position_of(key.view());
-    if (position == object->size) {
-        return none;
-    }
-    JsonValue part;
-    part.value_ = std::shared_ptr<void const>(value_, &object->value(position));
-    return part;
+    JsonNode const* const found = object ? object->find(key) : nullptr;
+    return found ? some(part(found)) : none;
 }
 
 Option<JsonValue> JsonValue::at(std::int64_t index) const
@@ -411,16 +429,14 @@ Option<JsonValue> JsonValue::at(std::int64_t index) const
     if (!array || index < 0 || static_cast<std::size_t>(index) >= array->size) {
         return none;
     }
-    JsonValue part;
-    part.value_ = std::shared_ptr<void const>(value_, &array->elements[index]);
-    return part;
+    return part(&array->elements[index]);
 }
 
 std::int64_t JsonValue::len() const
 {
     auto const* const array = content_if<JsonNode::Array>(value_);
     auto const* const object = content_if<JsonNode::Object>(value_);
-    return static_cast<std::int64_t>(array ? array->size : object ? object->size : 0);
+    return static_cast<std::int64_t>(array ? array->size : object ? object->size() : 0);
 }
 
 Option<HashMap<String, JsonValue>> JsonValue::as_object() const
@@ -430,22 +446,22 @@ Option<HashMap<String, JsonValue>> JsonValue::as_object() const
         return none;
     }
     HashMap<String, JsonValue> made;
-    for (std::size_t i = 0; i < object->size; ++i) {
-        JsonValue part;
-        part.value_ = std::shared_ptr<void const>(value_, &object->value(i));
-        made.set(String(object->key(i)), part);
+    for (std::size_t i = 0; i < object->size(); ++i) {
+        made.set(String(object->key(i)), part(&object->values[i]));
     }
     return made;
 }
 
 Option<List<JsonValue>> JsonValue::as_array() const
 {
-    if (!content_if<JsonNode::Array>(value_)) {
+    auto const* const array = content_if<JsonNode::Array>(value_);
+    if (!array) {
         return none;
     }
     List<JsonValue> made;
-    for (std::int64_t i = 0; i < len(); ++i) {
-        made.push(*at(i));
+    made.reserve(static_cast<std::int64_t>(array->size));
+    for (JsonNode const& element : std::span(array->elements, array->size)) {
+        made.push(part(&element));
     }
     return made;
 }
@@ -654,15 +670,13 @@ bool JsonFields::begin_field(std::string_view name, bool is_absent)
     if (shape_ == Shape::counting) {
         return false;
     }
-    if (!is_first) {
-        out_ += ',';
-    }
     if (shape_ == Shape::object) {
         if (!names_.renamed.empty()) {
             name = json_name(names_, names_.cases.empty() ? "" : names_.cases[case_index_], name);
         }
-        write_json_text(out_, name);
-        out_ += ':';
+        write_json_key(out_, name, is_first);
+    } else if (!is_first) {
+        out_ += ',';
     }
     return true;
 }

@@ -3,10 +3,12 @@
 // double for about one decimal number in ten, and its objects do not hash their keys with a secret
 // seed.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <variant>
 
@@ -23,18 +25,35 @@ struct JsonNode {
         JsonNode const* elements = nullptr;
         std::size_t size = 0;
     };
-    /// Has unique keys, in the order of their first occurrence.
-    struct Object {
+    /// Unique keys, in the order of their first occurrence. Similar objects share them.
+    struct Keys {
         using Index = boost::unordered_flat_map<std::string_view, std::size_t, SeededHash>;
 
-        std::string_view key(std::size_t position) const;
-        JsonNode const& value(std::size_t position) const;
-        /// Returns `size` if the key is absent.
-        std::size_t position_of(std::string_view wanted) const;
+        /// Returns the number of keys if this one is absent.
+        std::size_t position_of(std::string_view wanted) const
+        {
+            if (positions == nullptr) {
+                return static_cast<std::size_t>(std::ranges::find(names, wanted) - names.begin());
+            }
+            auto const found = positions->find(wanted);
+            return found != positions->end() ? found->second : names.size();
+        }
 
-        JsonNode const* keys_and_values = nullptr; ///< Each key is followed by its value.
-        std::size_t size = 0;
+        std::span<std::string_view const> names = {};
         Index const* positions = nullptr; ///< Is null for a small object.
+    };
+    struct Object {
+        std::size_t size() const { return keys->names.size(); }
+        std::string_view key(std::size_t position) const { return keys->names[position]; }
+        /// Returns null if the key is absent.
+        JsonNode const* find(std::string_view key) const
+        {
+            std::size_t const position = keys->position_of(key);
+            return position < size() ? &values[position] : nullptr;
+        }
+
+        Keys const* keys = nullptr;
+        JsonNode const* values = nullptr;
     };
 
     /// Only an integer that is too large for `std::int64_t` is a `std::uint64_t`.
@@ -43,29 +62,6 @@ struct JsonNode {
     /// If a double was written as an exact `std::int64_t`, this is that integer minus the double.
     std::optional<std::int16_t> integer_excess = {};
 };
-
-inline std::string_view JsonNode::Object::key(std::size_t position) const
-{
-    return std::get<std::string_view>(keys_and_values[2 * position].content);
-}
-
-inline JsonNode const& JsonNode::Object::value(std::size_t position) const
-{
-    return keys_and_values[2 * position + 1];
-}
-
-inline std::size_t JsonNode::Object::position_of(std::string_view wanted) const
-{
-    if (positions != nullptr) {
-        auto const found = positions->find(wanted);
-        return found != positions->end() ? found->second : size;
-    }
-    std::size_t position = 0;
-    while (position < size && key(position) != wanted) {
-        ++position;
-    }
-    return position;
-}
 
 /// Returns the root, which keeps the document alive, or null after an error. Sets `read` to the
 /// number of bytes consumed, which is the offset of the error if there is one.

@@ -411,8 +411,9 @@ void read_json_fields(void* record, WireType const& type, JsonPlace const& from)
             JsonPlace place = count == 1 ? from : from.at(position++);
             place.is_secret = place.is_secret || field.is_secret;
             read_json_into(field.value, field.type, place);
-        } else if (Option<JsonValue> const found = from.value.get(key)) {
-            read_json_into(field.value, field.type, {*found, &from, key, -1, field.is_secret});
+        } else if (Option<JsonValue> found = from.value.get(key)) {
+            read_json_into(field.value, field.type,
+                           {*std::move(found), &from, key, -1, field.is_secret});
         } else if (from.value.kind() != "object") {
             from.fail_expecting("an object");
         } else if (!has_json_default(type, case_index, field.name)) {

@@ -260,3 +260,24 @@ TEST_CASE("json: strings are escaped as Boost.JSON escapes them")
     janus::detail::write_json_text(written, text);
     CHECK(written == boost::json::serialize(boost::json::string_view(text)));
 }
+
+TEST_CASE("JSON objects with as many members keep their own keys", "[json]")
+{
+    CHECK(again(R"([{"a":1,"b":2},{"b":3,"a":4},{"a":5,"a":6},{"a":7,"a":8},{"a":9},{},{}])") ==
+          R"([{"a":1,"b":2},{"b":3,"a":4},{"a":6},{"a":8},{"a":9},{},{}])");
+    std::string const nested = R"({"a":{"a":{"c":1,"b":2},"b":{"a":3,"b":4}},"b":{"a":5,"":6}})";
+    CHECK(again(nested) == nested);
+}
+
+TEST_CASE("a JSON string may have an escape at any position", "[json]")
+{
+    // Boost passes a string with escapes in parts of 4,096 bytes.
+    for (std::size_t const length : {1U, 2U, 7U, 8U, 9U, 16U, 17U, 4'096U, 4'097U, 9'000U}) {
+        for (std::size_t const at : {std::size_t{0}, length / 2, length - 1}) {
+            std::string const text = '"' + std::string(length, 'x').replace(at, 1, "\\n") + '"';
+            std::string const document =
+                "[{" + text + ':' + text + R"(,"":"",)" + "\"k\":{\"l\":1," + text + ":2}}]";
+            REQUIRE(again(document) == document);
+        }
+    }
+}
