@@ -152,9 +152,9 @@ message: values platform seams observe spans memory scheduler
 actor: values seams observe memory scheduler message
 task: values seams memory scheduler message actor
 foreign: values platform seams scheduler message task
-encoding: values scheduler message
+encoding: values seams scheduler message
 json: values encoding wire
-calendar: values
+calendar: values seams
 wire: values seams codec observe memory scheduler message actor task
 peer: values codec seams observe scheduler message actor task wire
 store: values platform seams codec memory message actor task

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 #include <cstdlib>
 #include <filesystem>
@@ -195,16 +196,20 @@ bool CronExpression::matches(std::chrono::local_days day) const
 LocalTime CronExpression::next_after(LocalTime time) const
 {
     namespace chrono = std::chrono;
+    // Returns the distance to the next allowed value, or else to the end of the field.
+    auto const gap = [](Values allowed, std::size_t from, std::size_t end) {
+        return std::countr_zero((allowed.to_ullong() | 1ULL << end) >> from);
+    };
     LocalTime next = chrono::floor<chrono::minutes>(time) + chrono::minutes(1);
     for (;;) {
         chrono::local_days const day = chrono::floor<chrono::days>(next);
         auto const minute = static_cast<std::size_t>((next - day) / chrono::minutes(1));
         if (!matches(day)) {
             next = day + chrono::days(1);
-        } else if (!hours_[minute / 60]) {
-            next = chrono::floor<chrono::hours>(next) + chrono::hours(1);
-        } else if (!minutes_[minute % 60]) {
-            next += chrono::minutes(1);
+        } else if (int const hours = gap(hours_, minute / 60, 24)) {
+            next = chrono::floor<chrono::hours>(next) + chrono::hours(hours);
+        } else if (int const minutes = gap(minutes_, minute % 60, 60)) {
+            next += chrono::minutes(minutes);
         } else {
             return next;
         }

@@ -157,4 +157,16 @@ TEST_CASE("the search for an occurrence starts in the years 1970 to 9999", "[cal
     CHECK(janus::calendar_next(Timestamp::from_microseconds(INT64_MAX), "@daily").is_error());
 }
 
+TEST_CASE("more schedules than are remembered keep their own times and zones", "[calendar]")
+{
+    for (int minute = 1; minute < 24 * 60; ++minute) {
+        janus::String const cron = janus::concat(minute % 60, " ", minute / 60, " * * *");
+        for (int again = 0; again < 2; ++again) {
+            REQUIRE(janus::calendar_next(Timestamp(), cron, "UTC")->seconds() == minute * 60);
+            REQUIRE(janus::calendar_next(Timestamp(), cron, "Asia/Tokyo")->seconds() % 86'400 ==
+                    (minute + 15 * 60) * 60 % 86'400);
+        }
+    }
+}
+
 } // namespace schedule_test
