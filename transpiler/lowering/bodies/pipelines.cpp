@@ -34,12 +34,8 @@ std::string_view method_of(Call const& call)
 bool is_step(Program const& program, Expr const& node)
 {
     std::string_view const name = node.kind == ExprKind::call ? method_of(as<Call>(node)) : "";
-    if (name != "map" && name != "filter") {
-        return false;
-    }
-    Expr const& function = *as<Call>(node).arguments[1];
-    bool const takes_element = function.type->arguments.size() == 2; // and not the parts of a tuple
-    return takes_element && is_pure_function(program, function);
+    return name == "enumerate" || ((name == "map" || name == "filter") &&
+                                   is_pure_function(program, *as<Call>(node).arguments[1]));
 }
 
 /// Returns whether the call can end a fused chain. Only calls that consume all elements qualify,
@@ -86,7 +82,10 @@ std::optional<cpp::Expr> Pipelines::pipeline(Call& last)
     for (Call* call : calls) {
         std::vector<cpp::Expr> arguments;
         for (Expr* argument : call->arguments.subspan(1)) {
-            arguments.push_back(value(*argument));
+            // A step's function with several parameters takes the parts of a tuple.
+            bool const spreads = call != &last && argument->type->arguments.size() > 2;
+            arguments.push_back(spreads ? cpp::call("janus::Spread", {value(*argument)})
+                                        : value(*argument));
         }
         made = cpp::method(std::move(made), std::string(method_of(*call)), std::move(arguments));
     }

@@ -331,7 +331,12 @@ void Statements::let_pattern(Let& let)
             cpp::negate(all_of(bindings.conditions)),
             {panic_statement("P005", text_literal("the list does not match the pattern"))}));
     }
-    parts_.matches.declare_bindings(bindings, /*copy=*/true, body_.usage);
+    // The parameter that a closure writes as a pattern has no name, so no code can change it.
+    Local const* from =
+        let.value->kind == ExprKind::local ? as<LocalRef>(*let.value).local : nullptr;
+    bool const borrows = from && from->kind == LocalKind::parameter && from->name.empty() &&
+                         !from->reference && !body_.owned.contains(from);
+    parts_.matches.declare_bindings(bindings, /*copy=*/!borrows, body_.usage);
 }
 
 /// Returns whether looking up the target may panic, and the right side has an effect.

@@ -174,8 +174,16 @@ public:
     {
         std::int64_t const width = size.at_least_one("windows");
         List<List> parts;
-        for (std::int64_t first = 0; width <= len() - first; ++first) {
-            parts.push(slice(first, first + width));
+        parts.reserve(len() - width + 1);
+        // Neighbours share a block of two widths, so a window that is kept holds little memory.
+        for (std::int64_t first = 0; width <= len() - first; first += width + 1) {
+            List const block = slice(first, len() - first > 2 * width ? first + 2 * width : len());
+            auto const count = static_cast<std::size_t>(width);
+            for (std::size_t at = 0; at + count <= block.elements_.size(); ++at) {
+                List window;
+                window.elements_ = block.elements_.part(at, count);
+                parts.push(std::move(window));
+            }
         }
         return parts;
     }

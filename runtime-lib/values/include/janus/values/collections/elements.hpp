@@ -46,31 +46,41 @@ template <class Items> auto as_sequence(Items const& items)
     }
 }
 
+enum class Side : std::uint8_t { front, back };
+
 /// Returns the elements of a collection one at a time. The position stays valid when the cursor is
 /// moved, because moving a collection does not move its elements.
 template <class Items> class Cursor {
+    using T = typename Items::value_type;
+
 public:
     explicit Cursor(Items items) : items_(std::move(items)), at_(items_.begin()), end_(items_.end())
     {}
     Cursor(Cursor&&) = default;
 
-    Option<typename Items::value_type> next()
+    /// Returns the next element at one side, or null. The element stays in the collection, unless
+    /// the collection only computes it; it is then made in `slot`.
+    T const* lend(Option<T>& slot, Side side)
     {
         if (at_ == end_) {
-            return none;
+            return nullptr;
         }
-        Option<typename Items::value_type> element(*at_);
-        ++at_;
         ++taken_;
-        return element;
+        auto const place = side == Side::front ? at_ : --end_;
+        if (side == Side::front) {
+            ++at_;
+        }
+        if constexpr (std::is_same_v<decltype(*place), T const&>) {
+            return &*place;
+        } else {
+            return &slot.emplace(*place);
+        }
     }
-    Option<typename Items::value_type> next_back()
+    Option<T> next()
     {
-        if (at_ == end_) {
-            return none;
-        }
-        ++taken_;
-        return Option<typename Items::value_type>(*--end_);
+        Option<T> slot;
+        T const* const element = lend(slot, Side::front);
+        return element != nullptr ? Option<T>(*element) : Option<T>();
     }
     std::int64_t remaining() const { return items_.len() - taken_; }
 

@@ -15,8 +15,6 @@ namespace janus {
 
 namespace detail {
 
-enum class Side : std::uint8_t { front, back };
-
 /// What an iterator can do besides producing its first element. Each level includes those before
 /// it.
 enum class Traversal : std::uint8_t { forward, reversible, sized };
@@ -30,40 +28,41 @@ template <class T> class Iter : public Sequence<Iter<T>, T> {
     using Side = detail::Side;
     using Traversal = detail::Traversal;
 
-public:
-    /// A producer of elements. `next` returns null at the end.
-    class Source {
-    public:
+    // A producer of elements.
+    struct Source {
         Source() = default;
         Source(Source const&) = delete;
         Source& operator=(Source const&) = delete;
         virtual ~Source() = default;
-        /// Returns the next element, or null at the end.
-        virtual Option<T> next() = 0;
+        // Returns the next element, or null at the end. The element is either made in `slot`, which
+        // is empty, or lent by a collection that this source keeps alive, so that an adapter which
+        // only passes an element on does not copy it.
+        virtual T const* lend(Option<T>& slot, Side side) = 0;
+        virtual std::int64_t remaining() const = 0; // is called only if `traversal` allows it
 
-    private:
-        template <class> friend class Iter;
-
-        // These two are called only if `traversal_` allows it.
-        virtual Option<T> next_back() { return none; }
-        virtual std::int64_t remaining() const { return 0; }
-
-        Option<T> peeked_; // the first element, if `peek` has already produced it
-        Traversal traversal_ = Traversal::forward;
-        int unchecked_adapters_ = 0; // how many nest in a call of `next` without a stack check
+        Option<T> peeked; // the first element, if `peek` has already produced it
+        Traversal traversal = Traversal::forward;
+        int unchecked_adapters = 0; // how many nest in a call of `lend` without a stack check
     };
 
+public:
     /// Creates an iterator without elements.
     Iter() = default;
-    /// Creates an iterator over the elements that `source` produces.
-    explicit Iter(std::shared_ptr<Source> source) : source_(std::move(source)) {}
+    /// Returns an iterator over the contents of the options that `produce` returns.
+    template <class Produce> static Iter calling(Produce produce)
+    {
+        return Iter().template derive<T>(
+            Traversal::forward,
+            [produce = std::move(produce)](Iter&, Option<T>& slot, Side) mutable {
+                return hold(slot, produce());
+            });
+    }
     /// Returns an iterator over the elements that a collection has now.
     template <class Items> static Iter over(Items const& items)
     {
-        return two_sided(detail::Cursor(detail::as_sequence(items)), Traversal::sized,
-                         [](auto& cursor, Side side) {
-                             return side == Side::front ? cursor.next() : cursor.next_back();
-                         });
+        return two_sided(
+            detail::Cursor(detail::as_sequence(items)), Traversal::sized,
+            [](auto& cursor, Option<T>& slot, Side side) { return cursor.lend(slot, side); });
     }
     static Iter over(Iter const& items) { return items; }
 
@@ -71,8 +70,15 @@ public:
     Option<T> next() const
     {
         detail::check_nesting();
-        // An adapter's function may assign to the variable that holds this iterator.
-        return source_ ? Iter(*this).pull() : Option<T>();
+        Iter const held(
+            *this); // An adapter's function may assign to the variable of this iterator.
+        Option<T> slot;
+        if constexpr (T const* const element = held.pull(slot); detail::Copyable<T>) {
+            if (element != nullptr && slot.is_none()) {
+                slot.emplace(*element);
+            }
+        }
+        return slot;
     }
 
     /// Returns the element that `next` will return, or null at the end.
@@ -81,7 +87,7 @@ public:
         Iter const held(*this);
         Option<T> element = held.next();
         if (element.is_some()) {
-            held.source_->peeked_ = element;
+            held.source_->peeked = element;
         }
         return element;
     }
@@ -93,32 +99,37 @@ public:
     {
         using U = detail::Returned<F, T const&>;
         return as_input().template derive<U>(
-            traversal(), [function = std::move(function)](Iter& input, Side side) mutable {
-                Option<T> const element = input.pull(side);
-                return element.is_some() ? Option<U>(detail::value_of(function, *element))
-                                         : Option<U>();
+            traversal(),
+            [function = std::move(function)](Iter& input, Option<U>& slot, Side side) mutable {
+                Option<T> own;
+                T const* const element = input.pull(own, side);
+                return element ? &slot.emplace(detail::value_of(function, *element)) : nullptr;
             });
     }
     /// Returns an iterator over the contents of the options that `function` returns.
     template <class F> auto filter_map(F function) const
     {
         using U = typename detail::Returned<F, T const&>::value_type;
-        return as_input().template derive<U>(
-            traversal() == Traversal::sized ? Traversal::reversible : traversal(),
-            [function = std::move(function)](Iter& input, Side side) mutable {
-                while (Option<T> const element = input.pull(side)) {
-                    if (Option<U> found = function(*element)) {
-                        return found;
+        return select<U>(
+            [function = std::move(function)](Iter& input, Option<U>& slot, Side side) mutable {
+                Option<T> own;
+                while (T const* const element = input.pull(own, side)) {
+                    if (Iter<U>::hold(slot, function(*element)) != nullptr) {
+                        break;
                     }
                 }
-                return Option<U>();
+                return slot.is_some() ? &*slot : nullptr;
             });
     }
     /// Returns an iterator over the elements for which `keep` is true.
     template <class F> Iter filter(F keep) const
     {
-        return filter_map([keep = std::move(keep)](T const& element) mutable {
-            return keep(element) ? Option<T>(element) : Option<T>();
+        return select<T>([keep = std::move(keep)](Iter& input, Option<T>& slot, Side side) mutable {
+            T const* element = input.pull(slot, side);
+            while (element != nullptr && !keep(*element)) {
+                element = input.pull(slot, side);
+            }
+            return element;
         });
     }
     /// Returns an iterator over pairs of a position and its element.
@@ -127,13 +138,15 @@ public:
         using Pair = std::tuple<std::int64_t, T>;
         return as_input().template derive<Pair>(
             traversal() == Traversal::sized ? Traversal::sized : Traversal::forward,
-            [index = std::int64_t{0}](Iter& input, Side side) mutable {
-                Option<T> element = input.pull(side);
-                if (element.is_none()) {
-                    return Option<Pair>();
+            [index = std::int64_t{0}](Iter& input, Option<Pair>& slot, Side side) mutable -> Pair* {
+                Option<T> own;
+                T const* const element = input.pull(own, side);
+                if (element == nullptr) {
+                    return nullptr;
                 }
                 std::int64_t const at = side == Side::front ? index++ : index + input.remaining();
-                return Option<Pair>(Pair(at, *std::move(element)));
+                return own.is_some() ? &slot.emplace(at, *std::move(own))
+                                     : &slot.emplace(at, *element);
             });
     }
 
@@ -148,9 +161,10 @@ public:
     Iter rev() const
     {
         if (traversal() != Traversal::forward) {
-            return as_input().template derive<T>(traversal(), [](Iter& input, Side side) {
-                return input.pull(side == Side::front ? Side::back : Side::front);
-            });
+            return as_input().template derive<T>(
+                traversal(), [](Iter& input, Option<T>& slot, Side side) {
+                    return input.pull(slot, side == Side::front ? Side::back : Side::front);
+                });
         }
         return Iter<Iter>::over(List<Iter>::filled(*this, 1)).flat_map([](Iter const& all) {
             return all.reversed();
@@ -161,31 +175,23 @@ public:
     template <class Out, bool = false, class F, class Step> auto adapt(F function, Step step) const
     {
         using U = typename Out::value_type;
-        Iter from = as_input();
-        int const adapters = from.source_ ? from.source_->unchecked_adapters_ + 1 : 1;
-        auto produce = [input = std::move(from), function = std::move(function), step,
-                        rest = Iter<U>(), wants_more = true]() mutable {
-            if (rest.source_) {
-                if (Option<U> queued = rest.next()) {
-                    return queued;
+        return as_input().template derive<U>(
+            Traversal::forward, [function = std::move(function), step, rest = Iter<U>(),
+                                 wants_more = true](Iter& input, Option<U>& slot, Side) mutable {
+                typename Iter<U>::Output out{slot, rest};
+                if (rest.source_) {
+                    out.first = Iter<U>::hold(slot, rest.next());
                 }
-            }
-            while (wants_more) {
-                Option<T> const element = input.pull();
-                if (element.is_none()) {
-                    break;
+                for (Option<T> own; out.first == nullptr && wants_more;) {
+                    T const* const element = input.pull(own);
+                    if (element == nullptr) {
+                        break;
+                    }
+                    out.lent = own.is_none() ? element : nullptr;
+                    wants_more = step(out, *element, detail::value_of(function, *element));
                 }
-                typename Iter<U>::Output out{{}, rest};
-                wants_more = step(out, *element, detail::value_of(function, *element));
-                if (out.first.is_some()) {
-                    return Option<U>(*std::move(out.first));
-                }
-            }
-            return Option<U>();
-        };
-        Iter<U> adapted = Iter<U>::calling(std::move(produce));
-        adapted.source_->unchecked_adapters_ = adapters;
-        return adapted;
+                return out.first;
+            });
     }
 
     /// The sentinel of a range-based `for` loop.
@@ -194,18 +200,19 @@ public:
     class Position {
     public:
         /// Takes the first element from `from`.
-        explicit Position(Iter from) : from_(std::move(from)), element_(from_.pull()) {}
-        T const& operator*() const { return *element_; }
+        explicit Position(Iter from) : from_(std::move(from)), element_(from_.pull(slot_)) {}
+        T const& operator*() const { return slot_.is_some() ? *slot_ : *element_; }
         Position& operator++()
         {
-            element_ = from_.pull();
+            element_ = from_.pull(slot_);
             return *this;
         }
-        friend bool operator==(Position const& at, End) { return at.element_.is_none(); }
+        friend bool operator==(Position const& at, End) { return at.element_ == nullptr; }
 
     private:
         Iter from_;
-        Option<T> element_;
+        Option<T> slot_;
+        T const* element_; // is read only if lent, because a move does not adjust it
     };
     Position begin() const { return Position(*this); }
     End end() const { return {}; }
@@ -216,42 +223,56 @@ public:
 private:
     template <class> friend class Iter;
 
-    // Does what `next` does, for a handle that the program cannot reach.
-    Option<T> pull(Side side = Side::front) const
+    explicit Iter(std::shared_ptr<Source> source) : source_(std::move(source)) {}
+
+    // Works like `Source::lend`, for a handle that the program cannot reach.
+    T const* pull(Option<T>& slot, Side side = Side::front) const
     {
+        slot.reset();
         if (!source_) {
-            return none;
+            return nullptr;
         }
-        if (side == Side::front) {
-            return source_->peeked_.is_some() ? source_->peeked_.take() : source_->next();
+        if (side == Side::back || source_->peeked.is_none()) [[likely]] {
+            if (T const* const element = source_->lend(slot, side);
+                element || side == Side::front) {
+                return element;
+            }
         }
-        Option<T> element = source_->next_back();
-        return element.is_some() ? std::move(element) : source_->peeked_.take();
+        return hold(slot, source_->peeked.take());
     }
-    Traversal traversal() const { return source_ ? source_->traversal_ : Traversal::forward; }
+    static T const* hold(Option<T>& slot, Option<T> element)
+    {
+        return element.is_some() ? &slot.emplace(*std::move(element)) : nullptr;
+    }
+    Traversal traversal() const { return source_ ? source_->traversal : Traversal::forward; }
     // The iterator must be `sized`.
     std::int64_t remaining() const
     {
         detail::check_nesting();
-        return source_->remaining() + (source_->peeked_.is_some() ? 1 : 0);
+        return source_->remaining() + (source_->peeked.is_some() ? 1 : 0);
     }
 
-    // Returns an adapter whose elements come from `produce(*this, side)`.
+    // Returns an adapter whose elements come from `produce(*this, slot, side)`.
     template <class U, class Produce> Iter<U> derive(Traversal level, Produce produce) const
     {
         Iter<U> adapted = Iter<U>::two_sided(*this, level, std::move(produce));
-        adapted.source_->unchecked_adapters_ = source_ ? source_->unchecked_adapters_ + 1 : 1;
+        adapted.source_->unchecked_adapters = source_ ? source_->unchecked_adapters + 1 : 1;
         return adapted;
+    }
+    // Works like `derive`, for an adapter that may skip elements.
+    template <class U, class Produce> Iter<U> select(Produce produce) const
+    {
+        auto const level = traversal() == Traversal::sized ? Traversal::reversible : traversal();
+        return as_input().template derive<U>(level, std::move(produce));
     }
     template <class Input, class Produce> class TwoSided final : public Source {
     public:
         TwoSided(Input input, Produce produce)
             : input_(std::move(input)), produce_(std::move(produce))
         {}
-        Option<T> next() override { return produce_(input_, Side::front); }
 
     private:
-        Option<T> next_back() override { return produce_(input_, Side::back); }
+        T const* lend(Option<T>& slot, Side side) override { return produce_(input_, slot, side); }
         std::int64_t remaining() const override { return input_.remaining(); }
 
         Input input_;
@@ -261,7 +282,7 @@ private:
     static Iter two_sided(Input input, Traversal level, Produce produce)
     {
         Iter made(std::make_shared<TwoSided<Input, Produce>>(std::move(input), std::move(produce)));
-        made.source_->traversal_ = level;
+        made.source_->traversal = level;
         return made;
     }
 
@@ -269,10 +290,10 @@ private:
     Iter as_input() const
     {
         constexpr int max_unchecked_adapters = 16;
-        if (source_ && source_->unchecked_adapters_ >= max_unchecked_adapters) {
-            return two_sided(*this, traversal(), [](Iter& input, Side side) {
+        if (source_ && source_->unchecked_adapters >= max_unchecked_adapters) {
+            return two_sided(*this, traversal(), [](Iter& input, Option<T>& slot, Side side) {
                 detail::check_nesting();
-                return input.pull(side);
+                return input.pull(slot, side);
             });
         }
         return *this;
@@ -280,30 +301,22 @@ private:
 
     // What one step of an adapter has produced: at most one element, or an iterator.
     struct Output {
-        Option<T> first;
+        Option<T>& slot;
         Iter& rest;
+        T const* first = nullptr;
+        void const* lent = nullptr; // the element of the input, if a collection has lent it
 
-        void push(T element) { first.emplace(std::move(element)); }
+        void push(T&& element) { first = &slot.emplace(std::move(element)); }
+        void push(T const& element)
+        {
+            first = &element == lent ? &element : &slot.emplace(element);
+        }
         template <class Items> void push_lazily(Items const& items)
         {
             rest = over(items);
-            first = rest.next();
+            first = hold(slot, rest.next());
         }
     };
-
-    // Returns an iterator whose elements come from calls of `produce`.
-    template <class Produce> static Iter calling(Produce produce)
-    {
-        class Calling final : public Source {
-        public:
-            explicit Calling(Produce from) : produce_(std::move(from)) {}
-            Option<T> next() override { return produce_(); }
-
-        private:
-            Produce produce_;
-        };
-        return Iter(std::make_shared<Calling>(std::move(produce)));
-    }
 
     detail::ChainedPtr<Source> source_;
 };

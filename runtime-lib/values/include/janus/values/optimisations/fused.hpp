@@ -22,26 +22,38 @@ public:
 
     /// Runs the chain and passes its elements to `sink`; see `Sequence::feed`.
     template <class Sink> bool feed(Sink const& sink) const { return feed_(sink); }
-    /// Replaces `Sequence::adapt`: what a step produces goes straight to the next step.
-    template <class Out, bool = false, class F, class Step> auto adapt(F function, Step step) const
+
+    // These replace the methods of `Sequence`: what one produces goes straight to the next.
+
+    template <class F> auto map(F function) const
     {
-        using U = typename Out::value_type;
-        auto source = [input = feed_, function, step](auto const& sink) {
-            return input([&](T const& element) {
-                Output<U, decltype(sink)> out{sink};
-                return step(out, element, detail::value_of(function, element)) && out.wants_more;
+        return then<detail::Returned<F, T const&>>([function](auto& sink, auto const& element) {
+            return sink(detail::value_of(function, element));
+        });
+    }
+    template <class F> auto filter(F keep) const
+    {
+        return then<T>(
+            [keep](auto& sink, auto const& element) { return !keep(element) || sink(element); });
+    }
+    /// A pair refers to its element, which is copied only for a function that takes the whole pair.
+    auto enumerate() const
+    {
+        return then<std::tuple<std::int64_t, T>>(
+            [index = std::int64_t{0}](auto& sink, auto const& element) mutable {
+                return sink(std::tuple<std::int64_t, decltype(element)>(index++, element));
             });
-        };
-        return Fused<U, decltype(source)>(std::move(source));
     }
 
 private:
-    template <class U, class Sink> struct Output {
-        Sink sink;
-        bool wants_more = true;
-
-        void push(U const& element) { wants_more = wants_more && sink(element); }
-    };
+    template <class U, class Step> auto then(Step step) const
+    {
+        auto source = [input = feed_, step](auto const& sink) {
+            Step running = step;
+            return input([&](auto const& element) -> bool { return running(sink, element); });
+        };
+        return Fused<U, decltype(source)>(std::move(source));
+    }
 
     Feed feed_;
 };
