@@ -187,7 +187,7 @@ std::map<GrainType const*, StateTypes> compute_state_types()
 void renew_if_superseded(Store& store, StoreWrite write, RowTime published_at)
 {
     StoreKey const first{write.key.type, write.key.key.substr(0, write.key.key.rfind(' ') + 1)};
-    store.list_type(first, max_schema_rows, [&store, write, first, published_at](ListResult found) {
+    list_records(store, first, [&store, write, first, published_at](ListResult found) {
         for (std::size_t i = 0; i < found.times.size(); ++i) {
             if (found.keys[i].type == first.type && found.keys[i].key.starts_with(first.key) &&
                 found.times[i].stored_at > published_at) {
@@ -198,6 +198,19 @@ void renew_if_superseded(Store& store, StoreWrite write, RowTime published_at)
 }
 
 } // namespace
+
+void list_records(Store& store, StoreKey first, Store::Listed done, std::size_t limit)
+{
+    constexpr std::size_t max_records = 100'000; // far beyond the releases of any real program
+    store.list_type(first, limit, [&store, first, done, limit](ListResult found) {
+        // A damaged index may lead in a circle.
+        if (found.keys.size() < limit || found.keys.back().type != first.type ||
+            limit > max_records) {
+            return done(std::move(found));
+        }
+        list_records(store, first, done, 8 * limit);
+    });
+}
 
 StateTypes const* state_types_of(GrainType const& type)
 {

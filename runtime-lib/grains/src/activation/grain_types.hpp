@@ -59,7 +59,8 @@ void publish_schemas(Store& store, RowTime now, std::uint32_t rank = 1);
 void publish_record(Store& store, StoreKey key, std::string bytes, RowTime now,
                     std::uint32_t rank = 1);
 
-/// A listing of schemas stops here, which is far beyond the releases of any real program.
-inline constexpr std::size_t max_schema_rows = 100'000;
+/// Lists the runtime's own rows of one type from `first` on, and perhaps some rows of later types.
+/// It raises `limit` only as far as needed, because the later rows may be those of all grains.
+void list_records(Store& store, StoreKey first, Store::Listed done, std::size_t limit = 64);
 
 } // namespace janus::detail

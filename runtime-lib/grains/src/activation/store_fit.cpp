@@ -57,7 +57,7 @@ template <class Result> bool is_read(Result const& result)
 std::map<std::string, StoreRow> read_records(Store& store, std::string_view type)
 {
     auto const listed = wait_for_store<ListResult>(max_wait_for_records, [&](auto done) {
-        store.list_type({std::string(type), {}}, max_schema_rows, done);
+        list_records(store, {std::string(type), {}}, done);
     });
     std::map<std::string, StoreRow> rows;
     for (std::size_t at = 0; is_read(listed) && at < listed.keys.size(); ++at) {
