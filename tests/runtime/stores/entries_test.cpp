@@ -312,17 +312,22 @@ void writers_add_the_sql_tables(Database const& database, StoreKey const& grain)
     require_stored(*running, next_write(*running, grain, {{1, numbered_entries(3, "old")}}));
     CHECK(read_entries(*reader, {grain, 1}).entries.size() == 1);
     if (reader->has_one_database()) { // the stand-in for Citus cannot pause its workers
-        reader->features().diagnosis->read_from_snapshot();
-        CHECK(reader->features().tables->may_have_tables());
-        require_stored(*running, next_write(*running, grain, {{1, numbered_entries(3, "new")}}));
-        CHECK(read_entries(*reader, {grain, 1}).entries.at(0).value == "old");
+        std::vector<std::string> values;
+        auto const overwrite = [&](StoreKey const&, janus::StoreRow const&) {
+            require_stored(*running,
+                           next_write(*running, grain, {{1, numbered_entries(3, "new")}}));
+        };
+        database.engine().export_in_order(database.address,
+                                          {overwrite, [&](auto, auto, std::string_view value,
+                                                          auto) { values.emplace_back(value); }});
+        CHECK(values == std::vector<std::string>(3, "old"));
     }
 }
 
 void damage_is_found(Database const& database, Store& store, StoreKey const& grain)
 {
     require_stored(store, next_write(store, grain, {{2, numbered_entries(1, "moved")}}));
-    CHECK(database.engine().find_damage(database.address).empty());
+    CHECK(database.engine().find_damage(database.address, DamageCheck::for_lookups).empty());
     database.sql("UPDATE janus_entries SET value = key WHERE key = (SELECT key FROM janus_entries"
                  " ORDER BY key DESC LIMIT 1)");
     database.sql("UPDATE janus_tables SET tag = 3 WHERE tag = 2");
@@ -335,7 +340,8 @@ void damage_is_found(Database const& database, Store& store, StoreKey const& gra
         CHECK_THAT(page.failure.text, ContainsSubstring("checksum is wrong"));
     }
     database.sql("DELETE FROM janus_tables WHERE tag = 3");
-    CHECK(database.engine().find_damage(database.address).at(0).text == lost_table_text);
+    CHECK(database.engine().find_damage(database.address, DamageCheck::for_export).at(0).text ==
+          lost_table_text);
 }
 
 TEMPLATE_TEST_CASE("a database store gains tables while it is in use, and notices their damage",

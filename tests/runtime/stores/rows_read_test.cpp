@@ -196,16 +196,6 @@ public:
         }
     }
 
-    void read_from_snapshot()
-    {
-        auto const reader = parse_store_address(protocol_.engine.address())
-                                .engine.open_for_reading(protocol_.engine.address());
-        if (store_->shard_count() == 1) {
-            step("begin a snapshot", 1,
-                 [&] { reader->features().diagnosis->read_from_snapshot(); });
-        }
-    }
-
     // The store opens a new session, and settles the writes of the former one.
     void renew_owner()
     {
@@ -645,7 +635,6 @@ void run_all_histories(Protocol& protocol, std::string_view layout, Plans plans)
         Workload late(protocol);
         late.run(protocol.situation);
         late.export_rows();
-        late.read_from_snapshot();
         if (is_analysed) {
             protocol.engine.analyse();
             late.run(fmt::format("on full {} that are analysed", layout));

@@ -456,7 +456,7 @@ def restore(lab):
         first.kill()
         expect_refusal("its restore is unfinished", "janusc", "state", "verify")
         output = expect_output(" restored", *command)
-        expect("restoring: 10" in output, "the restore has shown no progress")
+        expect("restoring: 12" in output, "the restore has shown no progress")
         service.start(0)
         expect_equal(service.fetch("add?n=777&amount=5000"), "778")
         started = time.monotonic()

@@ -86,13 +86,13 @@ def check_restore(store):
     seen = set()
     wait_until(lambda: seen.add(found := node.readiness()) or found[0] == "200 OK", "it is ready",
                interval=0.01)
-    expect_equal(node.call("count"), "5000")
-    expect(any("of 5000 rows" in text for _, text in seen), f"no progress is shown: {seen}")
+    expect_equal(node.call("count"), "20000")
+    expect(any("of 20000 rows" in text for _, text in seen), f"no progress is shown: {seen}")
     node.drain()
 
 
 def check_fills(server):
-    run(program, "--store=first.db", "fill", "5000")
+    run(program, "--store=first.db", "fill", "20000")
     Path("backup").write_text(run("janusc", "state", "dump", "--store=first.db") + "\n")
     server.sql("CREATE DATABASE restored")
     for store in "second.db", server.url(database="restored"):

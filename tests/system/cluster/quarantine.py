@@ -6,10 +6,11 @@ arguments choose among the checks.
 
 import json
 import signal
+import sqlite3
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
 
 from nodes import ANY_PORT, Node, fetch, request
@@ -262,6 +263,24 @@ def backfill(service):
     run(*service.state("quarantine", "release", entry["id"]))
 
 
+def page(service):
+    """A large page of the backfill is one attempt, until it has ended a process."""
+    service.restart("fixed")
+    for name in *(f"{number:03}" for number in range(260)), "bad":
+        fetch(service.url(f"shelf/{name}"))
+    service.hosts[0].drain()
+    with closing(sqlite3.connect(service.store, isolation_level=None)) as database:
+        [(table,)] = database.execute("SELECT name FROM janus_types WHERE type LIKE '%Shelf'")
+        database.execute(f"UPDATE {table} SET indexed_fields = NULL, plain_fields = NULL")
+    service.arguments = []
+    service.hosts = [service.start()]
+    wait_until(lambda: service.replace_ended_hosts(10) or service.quarantined(), "it is contained")
+    [entry] = service.quarantined()
+    expect_equal(entry["work"], 'the backfill of quarantine.Shelf("bad")')
+    run(*service.state("rm", "quarantine.Shelf", "bad"))
+    run(*service.state("quarantine", "release", entry["id"]))
+
+
 def backlog(service):
     """Kills the hosts while they recover posts, none of which may be blamed."""
     fetch(service.url("backlog"))
@@ -286,7 +305,7 @@ def check(scenario):
 
 scenarios = [post, returned, reminder, dropped, chain, activation, expiry, farewell, backlog]
 scenarios += [crowd, stopped]
-scenarios += [backfill, retried] if MODE == "single" else [backfill, key]
+scenarios += [backfill, page, retried] if MODE == "single" else [backfill, key]
 chosen = [one for one in scenarios if one.__name__ in sys.argv[2:]]
 server = Server().create().start() if MODE == "postgresql" else None
 with ThreadPoolExecutor({"single": len(scenarios), "cluster": 3, "postgresql": 1}[MODE]) as pool:

@@ -23,6 +23,7 @@ janus_add_interruption("a sample of writes" commands --sample files sqlite
   cert "state restore: a new store" "state set" "state dump" "the first start")
 foreach(part sqlite postgresql)
   janus_add_interruption("unfinished restore on ${part}" unfinished_restore ${part})
+  janus_add_interruption("whole stores on ${part}" whole_stores ${part})
   janus_add_interruption("tools for tables on ${part}" tables ${part})
   set_tests_properties("${JANUS_TEST_PREFIX}interruptions/tools for tables on ${part}" PROPERTIES
     ENVIRONMENT "JANUS_CACHE_DIR=${CMAKE_BINARY_DIR}/program-cache")

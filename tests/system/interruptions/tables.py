@@ -147,7 +147,7 @@ def check_damage():
     damaged = "x'2132'" if IS_SQLITE else r"'\x2132'"  # the key 50
     sql(f"UPDATE janus_entries SET value = substr(value, 2) WHERE key = {damaged}"
         " AND length(value) < 1000")
-    complaint = '["small"]: the table `lines` is damaged; only its first 49 and its last 70 entries'
+    complaint = '["small"]: the table `lines` is damaged; the checksum is wrong for 1 of its'
     report = expect_output(complaint, *STATE, "verify", code=1)
     expect("2 intact, 0 unverified, 1 damaged" in report, report)
     expect(complaint in dump_to("rescued", code=1).stderr, "the dump lacks an entry silently")
@@ -158,6 +158,13 @@ def check_damage():
     expect("may lack" in attempt(*RESTORE, "rescued").stderr, "the restore does not warn")
     keys = [key for key, _ in get("small", "--limit", 200)["lines"]["entries"]]
     expect_equal(keys, [number for number in range(1, 121) if number != 50])
+
+    # After any other damage, each table is read from both ends.
+    store.load("filled")
+    sql(f"UPDATE janus_entries SET value = substr(value, 2) WHERE key = {damaged}"
+        " AND length(value) < 1000")
+    sql(f"INSERT INTO janus_entries (id, key, checksum, value) VALUES (-1, {damaged}, 0, {damaged})")
+    expect("only its first 49 and its last 70" in dump_to("ends", code=1).stderr, "it is silent")
 
     lines = Path("all").read_text().splitlines(keepends=True)
     first = next(at for at, line in enumerate(lines) if "@entries" in line)
@@ -190,6 +197,9 @@ def check_interruptions(saved, before, *grain):
             expect_equal(ask("count large"), [expected])
     complaint = "the restore of its entries is unfinished" if grain else UNFINISHED
     expect_output(complaint, *STATE, "verify", code=None)
+    expect(UNFINISHED in (log := attempt(program, input="count large").stderr) or complaint in log,
+           f"the program does not name the restore: {log}")
+    store.settle()
     run(*RESTORE, "all", *grain)
     expect_equal(ask("count large", "count small"), [str(LARGE), "120"])
 

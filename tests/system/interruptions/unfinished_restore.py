@@ -11,7 +11,7 @@ from processes import Process, attempt, expect, expect_equal, expect_output, exp
 sys.path.insert(0, str(Path(__file__).parent))
 from stores import ENGINES, KILLED, SHOP, STATE, UNFINISHED, grains_in, interrupted
 
-CARTS = 600  # more than two pages of a restore
+CARTS = 600
 RESTORE = *STATE, "restore"
 store = ENGINES[sys.argv[1]]()
 
@@ -22,7 +22,9 @@ def expect_whole():
 
 def restore_a_part():
     """Kills restores at ever later writes, until one has written a grain."""
-    for number in itertools.count(4, 2):
+    # This creates the store, which takes more writes than the whole restore.
+    expect_refusal("cannot read", *RESTORE, "mistyped.dump")
+    for number in itertools.count(4):
         done, _ = interrupted("kill", number, *RESTORE, "shop.dump")
         expect(done.returncode == KILLED, f"the restore has ended by itself: {done.stderr}")
         if store.count_carts() > 1:

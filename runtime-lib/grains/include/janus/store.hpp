@@ -337,9 +337,6 @@ public:
     /// Makes the store end the process, with a line in `log`, when it finds that it was replaced or
     /// set back. It reports no further write as done. `log` must outlive the store.
     virtual void exit_when_replaced(Log& /* log */) {}
-    /// Makes all later reads see the rows as they were at one moment. Call it only in a process
-    /// that never writes, such as a backup. Throws StoreError.
-    virtual void read_from_snapshot() = 0;
     /// Describes what harms the store or could not be checked, such as a server that is out of
     /// reach, a lasting lock or an old snapshot. It may block for a few seconds for each server.
     virtual Findings find_problems() { return {}; }
@@ -353,7 +350,7 @@ protected:
 struct StoreFeatures {
     StoreViews* views = nullptr;               ///< Required by a program that exposes fields.
     StoreTimelines* timelines = nullptr;       ///< Required if a standby can take over.
-    StoreDiagnosis* diagnosis = nullptr;       ///< Required by `janusc state dump`.
+    StoreDiagnosis* diagnosis = nullptr;       ///< Required by `janusc cluster doctor`.
     detail::StorePurging* purging = nullptr;   ///< Required for deleting the rows of erased grains.
     detail::RestoreMarking* marking = nullptr; ///< Required by `janusc state restore`.
     detail::StoreTables* tables = nullptr;     ///< Required by a program that has a `Table`.

@@ -20,6 +20,7 @@
 #include "message/runtime.hpp"
 #include "schema/state_types.hpp"
 #include "store/grain_thresholds.hpp"
+#include "store/hashes.hpp"
 
 namespace janus::detail {
 
@@ -339,8 +340,11 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
             state.row.epoch = result.row.epoch;
             return;
         }
-        result.failure = {"a stored state is damaged: it differs from what was written. Restore "
-                          "the store from a backup.",
+        result.failure = {result.row.checksum == unfinished_checksum_of(result.row.bytes)
+                              ? "the restore of its entries is unfinished. Repeat `janusc "
+                                "state restore`."
+                              : "a stored state is damaged: it differs from what was written. "
+                                "Restore the store from a backup.",
                           /*is_row_specific=*/true};
     }
     AskError const error{AskError::StorageFailed{.is_permanent = {!result.failure.text.empty()}}};
@@ -410,7 +414,11 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
 
 void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object)
 {
-    throw_if_unreadable(type, StoredState().load(row) ? "" : "it differs from what was written");
+    if (!StoredState().load(row)) {
+        throw_if_unreadable(type, row.checksum == unfinished_checksum_of(row.bytes)
+                                      ? "the restore of its entries is unfinished"
+                                      : "it differs from what was written");
+    }
     struct Scope {
         ~Scope() { is_restoring_detached = false; }
     } const scope;

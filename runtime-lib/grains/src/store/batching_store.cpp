@@ -4,7 +4,6 @@
 #include "store/batching_store.hpp"
 
 #include <algorithm>
-#include <future>
 
 #include <fmt/format.h>
 
@@ -172,18 +171,6 @@ void BatchingStore::purge_entries_at(std::uint32_t route, std::size_t limit, Ent
              .listed = std::move(listed),
              .table = call,
              .route = route});
-}
-
-void BatchingStore::check_entries()
-{
-    auto const call = std::make_shared<TableCall>();
-    auto const found = std::make_shared<std::promise<bool>>();
-    std::future<bool> result = found->get_future();
-    auto listed = [call, found](ListResult const& outcome) {
-        found->set_value(outcome.status != StoreStatus::done || call->may_have_tables);
-    };
-    enqueue({.call = Call::check_entries, .write = {}, .listed = std::move(listed), .table = call});
-    may_have_tables_ = result.get();
 }
 
 void BatchingStore::enqueue_commit(StoreWrite&& write, Committed&& done)

@@ -56,7 +56,6 @@ public:
         read_entries,  // calls `loaded`
         list_tables,   // calls `loaded`
         purge_entries, // calls `listed`
-        check_entries, // finds out `may_have_tables`, and calls `listed`
         ping           // asks for nothing, and calls `listed`
     };
     /// Holds the large arguments and results of `candidates` and `edit`, so that requests stay
@@ -73,7 +72,6 @@ public:
         EntryPage page = {};
         std::vector<TableTag> tags = {};
         EntryPurge purged = {};
-        bool may_have_tables = true;
 
         /// Adds the next entry to `page`. Returns false instead if its checksum is wrong.
         bool try_add(StoredEntry entry, std::uint64_t checksum);
@@ -146,8 +144,6 @@ protected:
     virtual bool can_defer_claim(StoreKey const&) const { return false; }
     /// Works like `purge_entries` for the rows that have this `Request::route`.
     void purge_entries_at(std::uint32_t route, std::size_t limit, EntriesPurged done);
-    /// Asks the database for `may_have_tables_`, and blocks. If that fails, it assumes true.
-    void check_entries();
 
     std::atomic<bool> may_have_tables_{true};
 

@@ -17,6 +17,12 @@ namespace janus::detail {
 /// checksum, pass the checksum of the preceding bytes as `before`.
 std::uint64_t checksum_of(std::string_view bytes, std::uint64_t before = 0);
 
+/// Returns the deliberately wrong checksum that a row has while a restore adds its entries.
+inline std::uint64_t unfinished_checksum_of(std::string_view bytes)
+{
+    return checksum_of("unfinished", checksum_of(bytes));
+}
+
 /// Returns what an engine keeps in the column `checksum`. It covers the row's key, etag, revision
 /// and times too, and whether the row is erased.
 std::uint64_t stored_checksum(StoreWrite const& write);

@@ -35,14 +35,25 @@ enum class StoreKind : std::uint8_t {
 /// Receives the rows of `StoreEngine::export_rows`.
 using RowVisitor = std::function<void(StoreKey const&, StoreRow)>;
 
+/// The arguments of `StoreEngine::export_in_order`.
+struct OrderedExport {
+    RowVisitor visit;
+    /// Receives an entry of the last row, with the checksum that the store has for it.
+    std::function<void(std::uint32_t table, std::string_view key, std::string_view value,
+                       std::int32_t checksum)>
+        visit_entry;
+    bool wants_columns = false;
+    bool needs_order_of_rows = true;
+};
+
+/// Says whether `StoreEngine::find_damage` must also prove that a lookup finds each row.
+enum class DamageCheck : std::uint8_t { for_export, for_lookups };
+
 /// Describes a damaged row, or another damaged part of a store.
 struct StoreDamage {
     std::string text;
     std::optional<StoreKey> key = {}; ///< The row, if the damage concerns one.
 };
-
-/// The `StoreDamage::text` for a row that has lost its state without having been erased.
-inline constexpr char const* false_erasure_text = "its row looks erased, but is damaged";
 
 /// The `StoreDamage::text` for entries that neither a grain nor the purge can find.
 inline constexpr char const* lost_table_text =
@@ -75,12 +86,17 @@ struct StoreEngine {
     /// Works like `open` for a caller that only reads, but does not create the store.
     /// If it is null, such a caller uses `open`.
     std::unique_ptr<Store> (*open_for_reading)(std::string const& address) = nullptr;
-    /// Finds the damage that listing and reading all rows would not reveal, such as a row that an
-    /// index hides. It changes nothing. Throws StoreError. It needs `export_rows`, and may be null.
-    std::vector<StoreDamage> (*find_damage)(std::string const& address) = nullptr;
+    /// Finds the damage that `export_in_order` would miss or fail on, such as a row that an index
+    /// hides. It changes nothing. Throws StoreError. It needs `export_rows`, and may be null.
+    std::vector<StoreDamage> (*find_damage)(std::string const& address,
+                                            DamageCheck check) = nullptr;
     /// Works like `open`, but accepts a store whose restore is unfinished. A store that it creates
     /// has the mark `restore_of_any_dump` from its first moment. It may be null.
     std::unique_ptr<Store> (*open_for_restore)(std::string const& address) = nullptr;
+    /// Works like `export_rows`, but trusts the indexes. The rows of each shard come in the order
+    /// of their keys, and each is followed by its entries, ordered by table and key. It holds
+    /// one large value in memory at most. It may be null.
+    void (*export_in_order)(std::string const& address, OrderedExport const& wanted) = nullptr;
 };
 
 /// Registers an engine, whose name and schemes must be new. Call it before `main` begins.
@@ -191,13 +207,19 @@ inline constexpr RestoreMark no_restore = 0;
 /// Marks a store that a restore has created, and to which it has not written any row yet.
 inline constexpr RestoreMark restore_of_any_dump = 1;
 
-/// Reads and changes the mark of a store. The methods block, and throw StoreError.
+/// Reads and changes the mark of a store, and adds rows in bulk. The methods block, and throw
+/// StoreError.
 class RestoreMarking {
 public:
     virtual RestoreMark read_restore_mark() = 0;
     /// Replaces the mark durably, if it is `expected`, and returns the mark that the store has
     /// afterwards. Every claim that begins later sees the change.
     virtual RestoreMark replace_restore_mark(RestoreMark expected, RestoreMark wanted) = 0;
+    /// Creates rows of one type that this process then owns, with their entries, in one
+    /// transaction. Each write must be the first of its row, with the epoch 1. Returns false if a
+    /// row is present or claimed, or after any failure. The caller must then read, claim and write
+    /// the rows one by one.
+    virtual bool try_insert(std::vector<StoreWrite> /* writes */) { return false; }
 
 protected:
     ~RestoreMarking() = default;

@@ -16,25 +16,6 @@ namespace {
 
 using Visitor = std::function<void(StoreKey const&, StoreRow const&)>;
 
-// Visits the intact rows and reports the others. Returns the number of damaged rows.
-std::size_t visit_listed_rows(Command const& command, std::ostream& report, Visitor const& visit)
-{
-    std::size_t damaged = 0;
-    command.store.for_each_page("", [&](OpenStore::Keys keys) {
-        auto key = keys.begin();
-        for (LoadResult const& found : command.store.read(keys)) {
-            if (found.status != StoreStatus::done) {
-                ++damaged;
-                report_damage(command, report, *key, found.failure.text);
-            } else if (found.row.has_state) { // a row without state was erased after the listing
-                visit(*key, found.row);
-            }
-            ++key;
-        }
-    });
-    return damaged;
-}
-
 // Reads a store whose indexes cannot be trusted. The checksum of a row covers its key, so each row
 // that a scan finds proves itself.
 class Rescue {
@@ -81,7 +62,7 @@ private:
     bool is_new_and_intact(StoreKey const& key, StoreRow& row)
     {
         if (!fold_and_verify(key, row)) {
-            add({damaged_state_text, key});
+            add({describe_damage(row), key});
             return false;
         }
         auto const [first, is_new] = checksums_.try_emplace(key, row.checksum);
@@ -129,16 +110,9 @@ void report_damage(Command const& command, std::ostream& report, StoreKey const&
            << '\n';
 }
 
-std::size_t for_each_row(Command const& command, std::ostream& report, UnusableRows unusable,
-                         Visitor const& visit)
+std::size_t rescue_rows(Command const& command, std::ostream& report, UnusableRows unusable,
+                        std::span<detail::StoreDamage const> found, Visitor const& visit)
 {
-    std::vector<detail::StoreDamage> const found = command.store.find_damage();
-    if (found.empty()) {
-        if (unusable == UnusableRows::rescue) { // a server may end a snapshot that idles
-            command.store.read_from_snapshot();
-        }
-        return visit_listed_rows(command, report, visit);
-    }
     Rescue rescue(command, report);
     for (detail::StoreDamage const& damage : found) {
         rescue.add(damage);

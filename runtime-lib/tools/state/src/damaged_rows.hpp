@@ -20,13 +20,14 @@ json::value json_of_damaged_key(Command const& command, StoreKey const& key);
 void report_damage(Command const& command, std::ostream& report, StoreKey const& key,
                    std::string const& problem);
 
-/// Says whether `for_each_row` visits a row that is intact, but that a program cannot use.
+/// Says whether a scan visits a row that is intact, but that a program cannot use.
 enum class UnusableRows : std::uint8_t { skip, rescue };
 
-/// Visits the intact rows that have state, and with `rescue` as of one moment.
+/// Visits the intact rows that have state, in a store in which `find_damage` has `found` something.
 /// Prints a line to `report` for each damaged row or other part, and returns the number of lines.
-std::size_t for_each_row(Command const& command, std::ostream& report, UnusableRows unusable,
-                         std::function<void(StoreKey const&, StoreRow const&)> const& visit);
+std::size_t rescue_rows(Command const& command, std::ostream& report, UnusableRows unusable,
+                        std::span<detail::StoreDamage const> found,
+                        std::function<void(StoreKey const&, StoreRow const&)> const& visit);
 
 // The next three functions take folded rows, and do nothing for a grain that is not a workflow.
 

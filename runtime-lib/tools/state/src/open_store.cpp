@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <future>
 #include <iostream>
+#include <random>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -117,9 +118,26 @@ template <class Result, class Call> std::future<Result> future_of(Call call)
     return future;
 }
 
-std::uint64_t checksum_of_row(std::string_view bytes, bool is_unfinished)
+StoreWrite write_of(StoreKey const& key, StoreRow const& row, TableEdit const& edit)
 {
-    return detail::checksum_of(is_unfinished ? "unfinished" : "", detail::checksum_of(bytes));
+    static std::mt19937_64 random(detail::RealRandom().next()); // saves a system call for each row
+    bool const is_for_purge = needs_purge(row) || key.type == detail::handover_row_type;
+    std::string bytes = row.bytes + detail::layout_trailer(row.layout);
+    std::uint64_t const checksum =
+        edit.is_unfinished ? detail::unfinished_checksum_of(bytes) : detail::checksum_of(bytes);
+    return {.key = key,
+            .expect_etag = row.etag,
+            .epoch = row.epoch,
+            .write_id = detail::write_id_of_edit(row.write_id, random()),
+            .stored_at = row.stored_at,
+            .revision = row.revision,
+            .next_reminder = row.has_state ? row.next_reminder : RowTime(),
+            .erase = !row.has_state,
+            .checksum = row.has_state ? checksum : 0,
+            .bytes = std::move(bytes),
+            .purge_at = is_for_purge ? detail::purge_at_once : RowTime(),
+            .tables = edit.entries,
+            .retires_tables = edit.retires_all};
 }
 
 template <class Result> Result& succeeded(Result& result)
@@ -172,9 +190,19 @@ bool fold_and_verify(StoreKey const& key, StoreRow& row)
                : detail::StoredState().load(row);
 }
 
+char const* describe_damage(StoreRow const& row)
+{
+    if (!row.has_state) {
+        return "its row looks erased, but is damaged";
+    }
+    return row.checksum == detail::unfinished_checksum_of(row.bytes)
+               ? "the restore of its entries is unfinished; repeat it"
+               : "the state is damaged; use `restore DUMP TYPE KEY...`, or `rm`";
+}
+
 bool try_finish(StoreRow& row)
 {
-    if (!row.has_state || row.checksum != checksum_of_row(row.bytes, /*is_unfinished=*/true)) {
+    if (!row.has_state || row.checksum != detail::unfinished_checksum_of(row.bytes)) {
         return false;
     }
     row.checksum = detail::checksum_of(row.bytes);
@@ -273,10 +301,10 @@ void OpenStore::load_schemas()
     }
 }
 
-std::vector<detail::StoreDamage> OpenStore::find_damage() const
+std::vector<detail::StoreDamage> OpenStore::find_damage(detail::DamageCheck check) const
 {
     auto const [engine, location] = detail::parse_store_address(where_);
-    return engine.find_damage != nullptr ? engine.find_damage(location)
+    return engine.find_damage != nullptr ? engine.find_damage(location, check)
                                          : std::vector<detail::StoreDamage>();
 }
 
@@ -286,13 +314,13 @@ void OpenStore::scan(detail::RowVisitor const& visit) const
     engine.export_rows(location, visit);
 }
 
-void OpenStore::read_from_snapshot()
+void OpenStore::scan_in_order(detail::OrderedExport const& wanted) const
 {
-    StoreDiagnosis* const diagnosis = store_->features().diagnosis;
-    if (diagnosis == nullptr) {
-        throw Problem("the store's engine has no snapshots; use the backup tool of the database");
+    auto const [engine, location] = detail::parse_store_address(where_);
+    if (engine.export_in_order == nullptr) {
+        throw Problem("the store's engine cannot export its rows; use the tools of the database");
     }
-    diagnosis->read_from_snapshot();
+    engine.export_in_order(location, wanted);
 }
 
 StoreDiagnosis::Findings OpenStore::find_problems()
@@ -383,9 +411,7 @@ std::vector<LoadResult> OpenStore::read(Keys keys)
         keys.size(), [&](std::size_t i, auto done) { store_->read(keys[i], done); });
     for (std::size_t i = 0; i < keys.size(); ++i) {
         if (!all[i].failure.is_row_specific && !fold_and_verify(keys[i], succeeded(all[i]).row)) {
-            char const* const text = try_finish(all[i].row)
-                                         ? "the restore of its entries is unfinished; repeat it"
-                                         : damaged_state_text;
+            char const* const text = describe_damage(all[i].row);
             all[i] = {StoreStatus::unavailable, {}, 0, {text, /*is_row_specific=*/true}};
         }
     }
@@ -504,28 +530,22 @@ std::vector<StoreRow> OpenStore::own(Keys keys, Purpose purpose)
 
 void OpenStore::write(Keys keys, std::span<StoreRow const> rows, std::span<TableEdit const> tables)
 {
-    detail::RealRandom random;
     auto results = all_at_once<CommitResult>(keys.size(), [&](std::size_t i, auto done) {
-        StoreRow const& row = rows[i];
-        TableEdit const edit = tables.empty() ? TableEdit() : tables[i];
-        bool const is_for_purge = needs_purge(row) || keys[i].type == detail::handover_row_type;
-        std::string const bytes = row.bytes + detail::layout_trailer(row.layout);
-        store_->commit({.key = keys[i],
-                        .expect_etag = row.etag,
-                        .epoch = row.epoch,
-                        .write_id = detail::write_id_of_edit(row.write_id, random.next()),
-                        .stored_at = row.stored_at,
-                        .revision = row.revision,
-                        .next_reminder = row.has_state ? row.next_reminder : RowTime(),
-                        .erase = !row.has_state,
-                        .checksum = row.has_state ? checksum_of_row(bytes, edit.is_unfinished) : 0,
-                        .bytes = bytes,
-                        .purge_at = is_for_purge ? detail::purge_at_once : RowTime(),
-                        .tables = edit.entries,
-                        .retires_tables = edit.retires_all},
-                       done);
+        store_->commit(write_of(keys[i], rows[i], tables.empty() ? TableEdit() : tables[i]), done);
     });
     std::ranges::for_each(results, &succeeded<CommitResult>);
+}
+
+bool OpenStore::try_insert(Keys keys, std::span<StoreRow const> rows,
+                           std::span<TableEdit const> tables)
+{
+    std::vector<StoreWrite> writes;
+    writes.reserve(keys.size());
+    for (std::size_t i = 0; i < keys.size(); ++i) {
+        writes.push_back(write_of(keys[i], rows[i], tables[i]));
+        writes.back().epoch = 1;
+    }
+    return store_->features().marking->try_insert(std::move(writes));
 }
 
 // -- tables

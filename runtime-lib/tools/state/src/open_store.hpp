@@ -42,11 +42,10 @@ std::string full_name_of(FullNames const& full_names, std::string const& name);
 /// Returns a place such as `Order.charge` with the full name of its type. Throws like the above.
 std::string full_place_of(FullNames const& full_names, std::string const& place);
 
-inline constexpr char const* damaged_state_text =
-    "the state is damaged; use `restore DUMP TYPE KEY...`, or `rm`";
-
 /// Folds the row's changes into its snapshot. Returns false if the row is damaged.
 bool fold_and_verify(StoreKey const& key, StoreRow& row);
+/// Says what is wrong with a row for which `fold_and_verify` has returned false.
+char const* describe_damage(StoreRow const& row);
 
 /// Returns the result of a request, or throws Problem if it has failed for more than one row.
 template <class Result> Result unless_transient(Result result)
@@ -95,6 +94,8 @@ public:
     std::vector<StoreRow> own(Keys keys, Purpose purpose = Purpose::edit);
     /// Writes changed copies of rows that `own` has returned. `tables` is empty, or is as long.
     void write(Keys keys, std::span<StoreRow const> rows, std::span<TableEdit const> tables = {});
+    /// Writes new rows of one type without owning them first; see `RestoreMarking::try_insert`.
+    bool try_insert(Keys keys, std::span<StoreRow const> rows, std::span<TableEdit const> tables);
 
     /// Returns false if the store or the layout of the folded row shows that it has no tables.
     bool may_have_tables(StoreKey const& key, StoreRow const& row);
@@ -106,15 +107,15 @@ public:
     /// Deletes the entries of all retired tables, and shows its progress.
     void purge_entries();
 
-    /// Makes all later reads see the store as it was at one moment. Nothing may be written then.
-    void read_from_snapshot();
     /// Returns how many rows a command should read or write at once.
     std::size_t page_rows() const;
 
     /// Calls `StoreEngine::find_damage`, if the engine has it.
-    std::vector<detail::StoreDamage> find_damage() const;
+    std::vector<detail::StoreDamage> find_damage(detail::DamageCheck check) const;
     /// Calls `StoreEngine::export_rows`. Use it only after `find_damage` has found some.
     void scan(detail::RowVisitor const& visit) const;
+    /// Calls `StoreEngine::export_in_order`.
+    void scan_in_order(detail::OrderedExport const& wanted) const;
 
     /// Returns the clock from which a command takes every time that it writes.
     detail::NodeClock& clock() { return *clock_; }

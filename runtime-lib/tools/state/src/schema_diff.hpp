@@ -116,6 +116,8 @@ public:
 
 private:
     Schema schema_;
+    Layout key_layout_;
+    Layout state_layout_;
     std::vector<ViewColumn> columns_;
     std::vector<ViewIndex> indexes_;
     GrainView view_{};

@@ -135,6 +135,8 @@ SchemaView::SchemaView(Schema schema) : schema_(std::move(schema))
     if (view == nullptr) {
         return;
     }
+    key_layout_ = schema_.key();
+    state_layout_ = schema_.state();
     // The list is omitted if it has just one ordinary index for each column that is "indexed".
     json::value const* const listed = view->as_object().if_contains("indexes");
     for (json::value const& column : view->at("columns").as_array()) {
@@ -176,10 +178,8 @@ detail::ColumnValues SchemaView::values_of(StoreKey const& key, StoreRow const& 
     if (columns_.empty()) {
         return {};
     }
-    Layout const key_layout = schema_.key();
-    Layout const state_layout = schema_.state();
-    Type const key_type = key_layout;
-    Type const state_type = state_layout;
+    Type const key_type = key_layout_;
+    Type const state_type = state_layout_;
     json::value const parts = json_of_key(schema_, key.key, Secrets::revealed);
     json::value state = json::object();
     try {

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -46,10 +47,11 @@ namespace {
 // Does not rise with the format of the store, so that a dump can move grains between two of those.
 constexpr std::int64_t dump_format = 7;
 constexpr std::int64_t dump_format_with_entries = 8;
+constexpr std::string_view entries_type = "@entries";
 
 StoreKey key_of_entries(StoreKey const& grain)
 {
-    return {"@entries", grain.type + ' ' + grain.key};
+    return {std::string(entries_type), grain.type + ' ' + grain.key};
 }
 
 // Calls `visit(key, value)` for each entry in a line. Returns false if the line is malformed.
@@ -63,7 +65,8 @@ bool try_unpack_entries(std::string_view packed, auto const& visit)
     return !from.failed();
 }
 
-// A grain with more entries than fit into one page is alone in each of several pages.
+// The rows of a page have one type. A grain with more entries than fit into one page is alone in
+// each of several pages.
 struct DumpPage {
     std::vector<StoreKey> keys;
     std::vector<StoreRow> rows;
@@ -92,31 +95,56 @@ struct DumpPage {
 // These two return the checksums in the line of a row.
 std::uint64_t checksum_in_dump(StoreKey const& key, StoreRow const& row)
 {
-    return detail::checksum_of(
-        row.bytes, detail::checksum_of(key.type + key.key + std::to_string(row.revision)));
+    using detail::checksum_of;
+    std::uint64_t const of_key = checksum_of(key.key, checksum_of(key.type));
+    return checksum_of(row.bytes, checksum_of(std::to_string(row.revision), of_key));
 }
 
 std::uint64_t times_checksum_in_dump(StoreRow const& row)
 {
     return detail::checksum_of(
-        fmt::format("{} {}", row.stored_at.millis(), row.next_reminder.millis()));
+        fmt::format(FMT_COMPILE("{} {}"), row.stored_at.millis(), row.next_reminder.millis()));
 }
 
-void write_row(StoreKey const& key, StoreRow const& row)
-{
-    std::cout << json::value{{"type", key.type},
-                             {"key", hexadecimal(key.key)},
-                             {"revision", row.revision},
-                             {"stored_at", row.stored_at.millis()},
-                             {"next_reminder", row.next_reminder.millis()},
-                             {"checksum", checksum_in_dump(key, row)},
-                             {"times_checksum", times_checksum_in_dump(row)},
-                             {"state", hexadecimal(row.bytes)}}
-              << '\n';
-}
+// Collects lines for standard output. Building a JSON value for each would take most of the time.
+class DumpWriter {
+public:
+    void write(StoreKey const& key, StoreRow const& row)
+    {
+        constexpr std::size_t flush_bytes = 64 << 10;
+        if (key.type != type_) {
+            quoted_type_ = text_of(json::string(type_ = key.type));
+        }
+        fmt::format_to(fmt::appender(lines_),
+                       FMT_COMPILE(R"({{"type":{},"key":"{}","revision":{},"stored_at":{},)"
+                                   R"("next_reminder":{},"checksum":{},"times_checksum":{},)"
+                                   R"("state":"{}"}})"
+                                   "\n"),
+                       quoted_type_, hexadecimal(key.key), row.revision, row.stored_at.millis(),
+                       row.next_reminder.millis(), checksum_in_dump(key, row),
+                       times_checksum_in_dump(row), hexadecimal(row.bytes));
+        ++count;
+        if (lines_.size() >= flush_bytes) {
+            flush();
+        }
+    }
 
-// Returns false if a checksum is wrong.
-bool try_read_row(json::value const& line, StoreKey& key, StoreRow& row)
+    void flush()
+    {
+        std::cout << std::string_view(lines_.data(), lines_.size());
+        lines_.clear();
+    }
+
+    std::size_t count = 0;
+
+private:
+    fmt::memory_buffer lines_;
+    std::string type_;
+    std::string quoted_type_ = R"("")";
+};
+
+// Returns the row's `checksum_in_dump`, or nothing if a checksum is wrong.
+std::optional<std::uint64_t> read_row(json::value const& line, StoreKey& key, StoreRow& row)
 {
     key = {string_of(line.at("type")), from_hexadecimal(string_of(line.at("key")))};
     row.has_state = true;
@@ -124,8 +152,10 @@ bool try_read_row(json::value const& line, StoreKey& key, StoreRow& row)
     row.revision = line.at("revision").to_number<std::uint32_t>();
     row.stored_at = RowTime(line.at("stored_at").as_int64());
     row.next_reminder = RowTime(line.at("next_reminder").as_int64());
-    return line.at("checksum") == checksum_in_dump(key, row) &&
-           line.at("times_checksum") == times_checksum_in_dump(row);
+    std::uint64_t const checksum = checksum_in_dump(key, row);
+    bool const is_right =
+        line.at("checksum") == checksum && line.at("times_checksum") == times_checksum_in_dump(row);
+    return is_right ? std::optional(checksum) : std::nullopt;
 }
 
 std::shared_ptr<std::FILE> owned_file(std::FILE* file, std::string const& failure)
@@ -136,7 +166,7 @@ std::shared_ptr<std::FILE> owned_file(std::FILE* file, std::string const& failur
     return {file, [](std::FILE* opened) { std::fclose(opened); }};
 }
 
-// A dump is read more than once, so the content of a pipe is copied to a file without a name.
+// A large dump is read more than once, so the content of a pipe is copied to a file without a name.
 std::shared_ptr<std::FILE> open_rewindable(std::string const& path)
 {
     auto const file =
@@ -183,7 +213,7 @@ bool has_only_spaces_left(std::FILE* file)
     return next == EOF && std::ferror(file) == 0;
 }
 
-// Gathers the lines of a dump into pages, each with a limited number of rows and size of entries.
+// Gathers the lines of a dump into pages, each with a limited number of rows and size.
 class DumpPager {
 public:
     using Visitor = std::function<void(DumpPage const&)>;
@@ -192,9 +222,11 @@ public:
 
     void add_row(StoreKey const& key, StoreRow row)
     {
-        if (page_.keys.size() == max_rows_ || page_.continues_grain || bytes_ >= max_bytes) {
+        if (page_.keys.size() == max_rows_ || page_.continues_grain || bytes_ >= max_bytes ||
+            (!page_.keys.empty() && page_.keys[0].type != key.type)) {
             flush();
         }
+        bytes_ += key.key.size() + row.bytes.size();
         page_.add(key, std::move(row), {});
     }
 
@@ -221,7 +253,9 @@ public:
     void flush()
     {
         bytes_ = 0;
-        visit_(std::exchange(page_, {}));
+        if (!page_.keys.empty()) {
+            visit_(std::exchange(page_, {}));
+        }
     }
 
 private:
@@ -243,7 +277,7 @@ private:
     std::size_t const max_rows_;
     Visitor const& visit_;
     DumpPage page_;
-    std::size_t bytes_ = 0;                         // of the entries in `page_`
+    std::size_t bytes_ = 0;                         // of the rows and entries in `page_`
     std::shared_ptr<detail::TableChanges> changes_; // of the last row of `page_`
 };
 
@@ -254,18 +288,17 @@ public:
     explicit DumpFile(std::string path) : path_(std::move(path)), file_(open_rewindable(path_))
     {
         Progress progress("checking the dump");
-        auto const count_row = [&](StoreKey const&, StoreRow const&) {
-            ++size_;
-            progress.add(1, 0);
-        };
-        auto const count_entries = [&](detail::TableTag, std::string_view packed) {
-            std::size_t const before = entries_;
-            if (!try_unpack_entries(packed, [&](auto, auto) { ++entries_; })) {
-                throw Problem(fmt::format("{}: the entries of a table are damaged", path_));
-            }
-            progress.add(0, entries_ - before);
-        };
-        auto const [format, identity, is_rescued] = read_rows(count_row, count_entries);
+        auto const [format, identity, is_rescued] =
+            parse_lines([&](StoreKey const& key, StoreRow row) {
+                std::size_t const before = entries_;
+                bool const is_row = key.type != entries_type;
+                if (!is_row && !try_unpack_entries(row.bytes, [&](auto, auto) { ++entries_; })) {
+                    throw Problem(fmt::format("{}: the entries of a table are damaged", path_));
+                }
+                size_ += is_row ? 1 : 0;
+                progress.add(is_row ? 1 : 0, entries_ - before);
+                keep(key, row);
+            });
         identity_ = identity;
         is_rescued_ = is_rescued;
         if (format != dump_format && format != dump_format_with_entries) {
@@ -289,19 +322,22 @@ public:
     void for_each_page(std::size_t rows, Content content, DumpPager::Visitor const& visit) const
     {
         DumpPager pager(rows, visit);
-        auto const add_entries = [&](detail::TableTag tag, std::string_view packed) {
-            if (content == Content::rows_and_entries) {
-                pager.add_entries(tag, packed);
-            }
-        };
         auto const add = [&](StoreKey const& key, StoreRow row) {
+            if (key.type == entries_type) {
+                if (content == Content::rows_and_entries) {
+                    pager.add_entries(row.revision, row.bytes);
+                }
+                return;
+            }
             if (!detail::is_runtime_row_type(key.type) &&
                 detail::fold_changes(row.bytes, &row.layout) == detail::Folded::damaged) {
                 throw Problem(fmt::format("{}: a state of {} is damaged", path_, key.type));
             }
             pager.add_row(key, std::move(row));
         };
-        if (read_rows(add, add_entries).identity != identity_) {
+        if (kept_) {
+            read_kept_lines(add);
+        } else if (parse_lines(add).identity != identity_) {
             throw Problem(fmt::format("'{}' was changed while it was being restored", path_));
         }
         pager.flush();
@@ -314,12 +350,37 @@ private:
         bool is_rescued;
     };
 
-    Summary read_rows(
-        std::function<void(StoreKey const&, StoreRow)> const& visit,
-        std::function<void(detail::TableTag, std::string_view)> const& visit_entries) const
+    void keep(StoreKey const& key, StoreRow const& row)
+    {
+        constexpr std::size_t max_kept_bytes = 32 << 20; // about 250,000 small grains
+        if (!kept_ || kept_->size() + row.bytes.size() > max_kept_bytes) {
+            return kept_.reset();
+        }
+        for (std::string const* const bytes : {&key.type, &key.key, &row.bytes}) {
+            detail::append_counted(*kept_, *bytes);
+        }
+        for (std::int64_t const number :
+             {row.stored_at.millis(), std::int64_t{row.revision}, row.next_reminder.millis()}) {
+            detail::append_varint(*kept_, static_cast<std::uint64_t>(number));
+        }
+    }
+
+    void read_kept_lines(detail::RowVisitor const& visit) const
+    {
+        for (detail::ByteCursor from(*kept_); !from.at_end();) {
+            StoreKey const key{std::string(from.counted()), std::string(from.counted())};
+            visit(key, {.has_state = true,
+                        .bytes = std::string(from.counted()),
+                        .stored_at = RowTime(static_cast<std::int64_t>(from.varint())),
+                        .revision = static_cast<std::uint32_t>(from.varint()),
+                        .next_reminder = RowTime(static_cast<std::int64_t>(from.varint()))});
+        }
+    }
+
+    Summary parse_lines(detail::RowVisitor const& visit) const
     {
         std::rewind(file_.get());
-        StoreKey entries_of_last_row;
+        StoreKey last_row{std::string(entries_type), {}}; // has this type until the first row
         std::size_t count = 0;
         std::uint64_t identity = 0;
         for (std::string text; try_read_line(file_.get(), text); ++count) {
@@ -328,28 +389,28 @@ private:
             }
             StoreKey key;
             StoreRow row;
+            std::optional<std::uint64_t> checksum;
             try {
-                json::value const line = parse(text);
+                unsigned char buffer[4'096]; // saves the allocations for a line of the usual size
+                json::monotonic_resource memory(buffer);
+                json::value const line = json::parse(text, &memory);
                 if (line.as_object().contains("janus_dump") && line.at("rows") == count &&
                     has_only_spaces_left(file_.get())) {
                     return {line.at("janus_dump").as_int64(), identity,
                             line.as_object().contains("damaged")};
                 }
-                if (!try_read_row(line, key, row)) {
-                    break;
-                }
+                checksum = read_row(line, key, row);
             } catch (std::exception const&) {
                 break;
             }
-            identity = detail::checksum_of(fmt::format(
-                "{} {} {}", identity, checksum_in_dump(key, row), row.stored_at.millis()));
-            if (key == entries_of_last_row) {
-                visit_entries(row.revision, row.bytes);
-                continue;
-            }
-            entries_of_last_row = key_of_entries(key);
-            if (key.type == entries_of_last_row.type) {
+            if (!checksum || (key.type == entries_type &&
+                              (last_row.type == entries_type || key != key_of_entries(last_row)))) {
                 break;
+            }
+            identity = detail::checksum_of(
+                fmt::format(FMT_COMPILE("{} {} {}"), identity, *checksum, row.stored_at.millis()));
+            if (key.type != entries_type) {
+                last_row = key;
             }
             visit(key, std::move(row));
         }
@@ -358,6 +419,7 @@ private:
 
     std::string const path_;
     std::shared_ptr<std::FILE> const file_; // stays open, because a new dump may take over the path
+    std::optional<std::string> kept_{""};   // the parsed lines, unless they are too large
     std::size_t size_ = 0;
     std::size_t entries_ = 0;
     std::uint64_t identity_ = 0;
@@ -374,16 +436,6 @@ void print_counts(Command const& command, json::object const& counts)
     std::cout << (command.as_json ? text_of(counts) : line) << '\n';
 }
 
-bool are_entries_intact(StoreRow const& row, GrainEntries const& entries)
-{
-    return entries([&](detail::TableTag tag, std::span<detail::StoredEntry const> page) {
-        Layout const state = Layout::decode(row.layout).value_or(Layout());
-        for (detail::StoredEntry const& entry : page) {
-            json_of_entry(Type(state).member(tag), entry, {}, Secrets::revealed);
-        }
-    });
-}
-
 } // namespace
 
 // -- verify and dump
@@ -395,8 +447,15 @@ int verify(Command const& command)
     std::size_t stale = 0;
     std::map<std::string, SchemaView> views;
     std::map<std::string, detail::DuplicateFinder> duplicates;
-    auto const check = [&](StoreKey const& key, StoreRow const& row, GrainEntries const& entries) {
-        if (detail::is_runtime_row_type(key.type) || !are_entries_intact(row, entries)) {
+    auto const check_entries = [](StoreKey const&, StoreRow const& row, detail::TableTag tag,
+                                  std::span<detail::StoredEntry const> page) {
+        Layout const state = Layout::decode(row.layout).value_or(Layout());
+        for (detail::StoredEntry const& entry : page) {
+            json_of_entry(Type(state).member(tag), entry, {}, Secrets::revealed);
+        }
+    };
+    auto const check = [&](StoreKey const& key, StoreRow const& row) {
+        if (detail::is_runtime_row_type(key.type)) {
             return;
         }
         if (!views.contains(key.type)) {
@@ -436,7 +495,8 @@ int verify(Command const& command)
                                   "columns computed again",
                                   fmt::join(columns, "`, `")));
     };
-    std::size_t damaged = for_each_row_with_entries(command, std::cout, UnusableRows::skip, check);
+    std::size_t damaged = for_each_row_with_entries(command, std::cout, UnusableRows::skip,
+                                                    {.entries = check_entries, .end = check});
     damaged += stale;
     print_counts(command, {{"intact", intact}, {"unverified", unverified}, {"damaged", damaged}});
     return damaged + unverified == 0 ? 0 : 1;
@@ -445,29 +505,28 @@ int verify(Command const& command)
 // A dump of rows from different moments could hold a post twice or not at all.
 int dump(Command const& command)
 {
-    std::size_t count = 0;
+    DumpWriter lines;
     std::int64_t format = dump_format;
-    auto const write = [&](StoreKey const& key, StoreRow row, GrainEntries const& entries) {
-        if (key.type == detail::unfilled_row_type) {
-            return;
+    auto const write_row = [&](StoreKey const& key, StoreRow row) {
+        if (key.type != detail::unfilled_row_type) {
+            row.bytes += detail::layout_trailer(row.layout);
+            lines.write(key, row);
         }
-        ++count;
-        row.bytes += detail::layout_trailer(row.layout);
-        write_row(key, row);
-        entries([&](detail::TableTag tag, std::span<detail::StoredEntry const> page) {
-            StoreRow packed{.bytes = {}, .revision = tag};
-            for (detail::StoredEntry const& entry : page) {
-                detail::append_counted(packed.bytes, entry.key);
-                detail::append_counted(packed.bytes, entry.value);
-            }
-            ++count;
-            format = dump_format_with_entries;
-            write_row(key_of_entries(key), packed);
-        });
     };
-    std::size_t const damaged =
-        for_each_row_with_entries(command, std::cerr, UnusableRows::rescue, write);
-    json::object last{{"janus_dump", format}, {"rows", count}};
+    auto const write_entries = [&](StoreKey const& key, StoreRow const&, detail::TableTag tag,
+                                   std::span<detail::StoredEntry const> page) {
+        StoreRow packed{.bytes = {}, .revision = tag};
+        for (detail::StoredEntry const& entry : page) {
+            detail::append_counted(packed.bytes, entry.key);
+            detail::append_counted(packed.bytes, entry.value);
+        }
+        format = dump_format_with_entries;
+        lines.write(key_of_entries(key), packed);
+    };
+    std::size_t const damaged = for_each_row_with_entries(command, std::cerr, UnusableRows::rescue,
+                                                          {write_row, write_entries});
+    lines.flush();
+    json::object last{{"janus_dump", format}, {"rows", lines.count}};
     if (damaged != 0) {
         last["damaged"] = damaged;
     }
@@ -531,14 +590,24 @@ void record_senders_as_deleted(OpenStore& store, std::span<StoreRow const> rows)
     }
 }
 
-// Takes the wanted rows of a page, and returns what is to be written. It judges each row again when
-// it owns the row, because a running program may write the row until then.
-DumpPage claim_page(OpenStore& store, DumpPage const& page, IntactState intact)
+// Takes the wanted rows of a page, and returns what is to be written. It
+// judges each row again when it owns the row, because a running program may write the row until
+// then. `differing` counts the grains that keep another state than the dump has.
+DumpPage claim_page(OpenStore& store, DumpPage const& page, IntactState intact,
+                    std::size_t& differing)
 {
     DumpPage wanted;
     std::vector<LoadResult> present = store.read(page.keys);
+    auto const keeps_present = [&](DumpPage const& dumped, std::size_t i) {
+        bool const keeps = !is_wanted(dumped.keys[i], dumped.rows[i], present[i], intact);
+        if (keeps && is_of_grain(dumped.keys[i]) &&
+            present[i].row.stored_at != dumped.rows[i].stored_at) {
+            ++differing;
+        }
+        return keeps;
+    };
     for (std::size_t i = 0; i < present.size(); ++i) {
-        if (is_wanted(page.keys[i], page.rows[i], present[i], intact)) {
+        if (!keeps_present(page, i)) {
             wanted.add(page.keys[i], page.rows[i], page.tables[i]);
         }
     }
@@ -546,7 +615,7 @@ DumpPage claim_page(OpenStore& store, DumpPage const& page, IntactState intact)
     present = store.read(wanted.keys);
     DumpPage written;
     for (std::size_t i = 0; i < present.size(); ++i) {
-        if (!is_wanted(wanted.keys[i], wanted.rows[i], present[i], intact)) {
+        if (keeps_present(wanted, i)) {
             store.engine().release(wanted.keys[i]);
             continue;
         }
@@ -589,18 +658,35 @@ public:
     // Returns the number of rows that it has begun to write.
     std::size_t write(DumpPage const& page)
     {
-        if (page.keys.empty()) {
+        if (page.continues_grain) {
+            if (!page.keys.empty() && !last_.keys.empty()) {
+                ++last_.rows[0].etag;
+                store_.write(last_.keys, last_.rows, page.tables);
+            }
             return 0;
         }
-        if (!page.continues_grain) {
-            last_ = claim_page(store_, page, intact_);
-        } else if (!last_.keys.empty()) {
-            ++last_.rows[0].etag;
-            last_.tables = page.tables;
+        if (expects_new_rows) {
+            record_senders_as_deleted(store_, page.rows);
+            if (store_.try_insert(page.keys, page.rows, page.tables)) {
+                last_ = {{page.keys[0]}, {page.rows[0]}, {}};
+                last_.rows[0].epoch = 1;
+                return page.keys.size();
+            }
         }
-        store_.write(last_.keys, last_.rows, last_.tables);
-        last_.tables.clear();
-        return page.continues_grain ? 0 : last_.keys.size();
+        std::size_t written = 0;
+        for (std::size_t at = 0; at < page.keys.size();) {
+            DumpPage part; // is small, because the rows in the store may be large
+            for (; at < page.keys.size() && part.keys.size() < store_.page_rows(); ++at) {
+                part.add(page.keys[at], page.rows[at], page.tables[at]);
+            }
+            last_ = claim_page(store_, part, intact_, differing);
+            store_.write(last_.keys, last_.rows, std::exchange(last_.tables, {}));
+            written += last_.keys.size();
+        }
+        if (intact_ == IntactState::keep && !page.keys.empty() && is_of_grain(page.keys[0])) {
+            expects_new_rows = written == page.keys.size();
+        }
+        return written;
     }
 
     void show_progress(DumpPage const& page)
@@ -616,6 +702,8 @@ public:
     }
 
     Progress progress{"restoring"};
+    bool expects_new_rows = false; // the next page is first tried in bulk
+    std::size_t differing = 0;     // see `claim_page`
 
 private:
     OpenStore& store_;
@@ -646,7 +734,7 @@ int restore_grain(Command const& command)
     return 0;
 }
 
-// Prints a line whenever the added rows pass a multiple of 10,000, which is every few seconds.
+// Prints a line whenever the added rows pass a multiple of 10,000.
 void log_progress(std::size_t before, std::size_t added, std::size_t total)
 {
     constexpr std::size_t rows_per_line = 10'000;
@@ -718,17 +806,6 @@ void mark_as_unfilled(OpenStore& store)
     }
 }
 
-// Counts the grains that keep another state than the dump has.
-std::size_t count_differing(OpenStore& store, DumpPage const& page)
-{
-    std::size_t count = 0;
-    std::vector<LoadResult> const present = store.read(page.keys);
-    for (std::size_t i = 0; i < present.size(); ++i) {
-        count += present[i].row.stored_at != page.rows[i].stored_at ? 1U : 0U;
-    }
-    return count;
-}
-
 } // namespace
 
 // The restore of a whole dump never overwrites intact state, so it can be repeated after an
@@ -751,25 +828,24 @@ int restore(Command const& command)
     }
     std::size_t grains = 0;
     std::size_t restored = 0;
-    std::size_t differing = 0;
     std::size_t done = 0;
-    file.for_each_page(
-        store.page_rows(), DumpFile::Content::rows_and_entries, [&](DumpPage const& page) {
-            writer.write(page.only(std::not_fn(is_of_grain)));
-            DumpPage const of_grains = page.only(is_of_grain);
-            std::size_t const written = writer.write(of_grains);
-            writer.show_progress(page);
-            if (page.continues_grain) {
-                return;
-            }
-            grains += of_grains.keys.size();
+    constexpr std::size_t page_rows = 4'096; // makes a commit's sync cheap
+    writer.expects_new_rows = needs_mark;
+    file.for_each_page(page_rows, DumpFile::Content::rows_and_entries, [&](DumpPage const& page) {
+        std::size_t const written = writer.write(page);
+        writer.show_progress(page);
+        if (page.continues_grain) {
+            return;
+        }
+        if (is_of_grain(page.keys[0])) {
+            grains += page.keys.size();
             restored += written;
-            differing += written < of_grains.keys.size() ? count_differing(store, of_grains) : 0;
-            if (!writer.progress.is_shown()) {
-                log_progress(std::exchange(done, done + page.keys.size()), page.keys.size(),
-                             file.size());
-            }
-        });
+        }
+        if (!writer.progress.is_shown()) {
+            log_progress(std::exchange(done, done + page.keys.size()), page.keys.size(),
+                         file.size());
+        }
+    });
     writer.progress.clear();
     store.load_schemas();
     if (needs_mark) {
@@ -780,11 +856,11 @@ int restore(Command const& command)
         std::cerr << "janusc: warning: this dump was made from a damaged store, and may lack the "
                      "grains or entries that `dump` has named; restore those from an older dump\n";
     }
-    if (differing != 0) {
+    if (writer.differing != 0) {
         std::cerr << fmt::format("janusc: warning: the store keeps its own state of {} grains, "
                                  "which differs from the dump; to get the dump's state, restore "
                                  "into a new store\n",
-                                 differing);
+                                 writer.differing);
     }
     print_counts(command, {{"restored", restored}, {"already there", grains - restored}});
     if (std::ranges::any_of(store.schemas(), &Schema::is_workflow)) {

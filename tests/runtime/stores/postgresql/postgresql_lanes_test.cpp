@@ -3,6 +3,7 @@
 #include "../views/sample_view.hpp"
 #include "postgresql_buckets.hpp"
 #include "store/hashes.hpp"
+#include "store/store_engine.hpp"
 
 namespace postgresql_lanes_test {
 
@@ -274,14 +275,14 @@ void read_shows_only_what_the_standby_has(TwoServers const& s)
     CHECK(wait_for(std::move(read)).row.owner == reader->owner());
 }
 
-void snapshot_fails_after_a_move(TwoServers const& s)
+void export_fails_after_a_move(TwoServers const& s)
 {
-    auto const reader = s.coordinator.open();
-    reader->features().diagnosis->read_from_snapshot();
-    CHECK(wait_for(start_read(*reader, s.key_in(3))).row.bytes == "b");
-    s.on_both("UPDATE pg_dist_placement SET groupid = 1 WHERE shardid = 101");
-    CHECK_THAT(wait_for(start_read(*reader, s.key_in(3))).failure.text,
-               ContainsSubstring("a shard has moved"));
+    auto const [engine, address] = janus::detail::parse_store_address(s.coordinator.url());
+    auto const move_shard = [&](janus::StoreKey const&, janus::StoreRow const&) {
+        s.on_both("UPDATE pg_dist_placement SET groupid = 1 WHERE shardid = 101");
+    };
+    CHECK_THROWS_WITH(engine.export_in_order(address, {move_shard, {}}),
+                      ContainsSubstring("a shard has moved"));
 }
 
 void unsafe_setups_are_refused(TwoServers const& s)
@@ -332,7 +333,7 @@ TEST_CASE("a store on two PostgreSQL servers follows their map, and outlives a w
         internal_error_has_an_unknown_outcome(servers, *store);
     }
     read_shows_only_what_the_standby_has(servers);
-    snapshot_fails_after_a_move(servers);
+    export_fails_after_a_move(servers);
     unsafe_setups_are_refused(servers);
     dead_worker_fails_only_its_own_shards(servers);
 }

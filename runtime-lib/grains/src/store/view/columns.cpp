@@ -9,6 +9,7 @@
 #include <cmath>
 #include <limits>
 
+#include <boost/container/small_vector.hpp>
 #include <fmt/format.h>
 
 #include "store/hashes.hpp"
@@ -31,7 +32,10 @@ struct JsonMember {
 // end of the object.
 std::string_view take_json_scalar(std::string_view& rest)
 {
-    rest.remove_prefix(std::min(rest.find_first_not_of("{:, "), rest.size()));
+    while (!rest.empty() &&
+           (rest[0] == '{' || rest[0] == ':' || rest[0] == ',' || rest[0] == ' ')) {
+        rest.remove_prefix(1);
+    }
     std::size_t end = 1;
     if (rest.starts_with('"')) {
         while (end < rest.size() && rest[end] != '"') {
@@ -39,9 +43,12 @@ std::string_view take_json_scalar(std::string_view& rest)
         }
         ++end;
     } else {
-        end = rest.find_first_of(", }");
+        for (end = 0;
+             end < rest.size() && rest[end] != ',' && rest[end] != ' ' && rest[end] != '}';) {
+            ++end;
+        }
     }
-    if (end > rest.size()) {
+    if (end >= rest.size()) {
         return {};
     }
     std::string_view const scalar = rest.substr(0, end);
@@ -49,25 +56,22 @@ std::string_view take_json_scalar(std::string_view& rest)
     return scalar;
 }
 
-// Returns the members of `object`, up to the first one that is malformed.
-std::vector<JsonMember> members_of_json(std::string_view object)
+// Removes the next member from `rest`. Returns nothing at the end, or if the member is malformed.
+std::optional<JsonMember> take_json_member(std::string_view& rest)
 {
-    std::vector<JsonMember> members;
-    for (;;) {
-        std::string_view const name = take_json_scalar(object);
-        std::string_view const value = take_json_scalar(object);
-        if (!name.starts_with('"') || value.empty()) {
-            return members;
-        }
-        members.push_back({name.substr(1, name.size() - 2), value});
+    std::string_view const name = take_json_scalar(rest);
+    std::string_view const value = take_json_scalar(rest);
+    if (!name.starts_with('"') || value.empty()) {
+        return std::nullopt;
     }
+    return JsonMember{name.substr(1, name.size() - 2), value};
 }
 
 std::optional<std::string_view> find_json_member(std::string_view object, std::string_view name)
 {
-    for (JsonMember const& member : members_of_json(object)) {
-        if (member.name == name) {
-            return member.value;
+    while (std::optional<JsonMember> const member = take_json_member(object)) {
+        if (member->name == name) {
+            return member->value;
         }
     }
     return std::nullopt;
@@ -250,12 +254,12 @@ char placement_of(GrainView const& view, ViewColumn const& column)
     return is_plain(view, column) ? 1 : 2;
 }
 
-std::string merged_object(std::string const& object, std::string const& other)
+std::string merged_object(std::string const& object, std::string_view other)
 {
     std::string merged = object.empty() ? "{}" : object;
-    for (JsonMember const& member : members_of_json(other)) {
-        if (!find_json_member(object, member.name)) {
-            add_json_member(merged, member.name, member.value);
+    while (std::optional<JsonMember> const member = take_json_member(other)) {
+        if (!find_json_member(object, member->name)) {
+            add_json_member(merged, member->name, member->value);
         }
     }
     return merged;
@@ -422,16 +426,29 @@ ColumnEncoder::ColumnEncoder(GrainView const& view, StoreColumns const* backfill
     for (ViewColumn const& column : view.columns) {
         std::string const plain = json_name(view, column);
         std::string const indexed = index_field_of(view, column).written_name;
-        bool const is_computed =
-            backfilled != nullptr && column.role != ColumnRole::key &&
-            !(is_plain(view, column) ? find_json_member(backfilled->plain, plain)
-                                     : find_json_member(backfilled->indexed, indexed));
+        Column one{column, is_plain(view, column), has_cut_copy(view, column), {}, {}, {}};
+        one.written_name = one.is_plain ? plain : indexed;
+        one.is_computed = backfilled != nullptr && one.is_missing_in(*backfilled);
         auto const head = [&](std::string const& name) {
-            return fmt::format(",\"{}\":", is_computed ? computed_name(column, name) : name);
+            return fmt::format(",\"{}\":", one.is_computed ? computed_name(column, name) : name);
         };
-        columns_.push_back({column, is_plain(view, column), has_cut_copy(view, column), head(plain),
-                            head(indexed)});
+        one.plain_head = head(plain);
+        one.indexed_head = head(indexed);
+        columns_.push_back(std::move(one));
     }
+}
+
+bool ColumnEncoder::Column::is_missing_in(StoreColumns const& row) const
+{
+    return column.role != ColumnRole::key &&
+           !find_json_member(is_plain ? row.plain : row.indexed, written_name);
+}
+
+bool ColumnEncoder::fits(StoreColumns const& backfilled) const
+{
+    return std::ranges::all_of(columns_, [&](Column const& one) {
+        return one.is_computed == one.is_missing_in(backfilled);
+    });
 }
 
 // A text that is cut for its index is also stored whole, among the plain fields.
@@ -516,33 +533,49 @@ void merge_columns(StoreColumns& columns, StoreColumns const& other)
                merged_object(columns.plain, other.plain)};
 }
 
-std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
-                                                       StoreColumns const& columns)
+ColumnDecoder::ColumnDecoder(GrainView const& view)
 {
-    std::vector<JsonMember> members = members_of_json(columns.plain);
-    std::ranges::copy(members_of_json(columns.indexed), std::back_inserter(members));
-    auto const find = [&](ViewColumn const& column, std::string const& name) {
-        auto const written = std::ranges::find(members, name, &JsonMember::name);
-        return written != members.end() || column.role == ColumnRole::key
+    for (ViewColumn const& column : view.columns) {
+        std::string const name = json_name(view, column);
+        names_.push_back(
+            {{{column.type, name, computed_name(column, name)}, index_field_of(view, column)}});
+    }
+}
+
+std::vector<std::optional<ColumnValue>> ColumnDecoder::decode(StoreColumns const& columns) const
+{
+    boost::container::small_vector<JsonMember, 16> members;
+    for (std::string_view rest : {std::string_view(columns.plain), {columns.indexed}}) {
+        while (std::optional<JsonMember> const member = take_json_member(rest)) {
+            members.push_back(*member);
+        }
+    }
+    auto const find = [&](IndexField const& field) {
+        auto const written = std::ranges::find(members, field.written_name, &JsonMember::name);
+        return written != members.end() || field.computed_name.empty()
                    ? written
-                   : std::ranges::find(members, computed_name(column, name), &JsonMember::name);
+                   : std::ranges::find(members, field.computed_name, &JsonMember::name);
     };
     std::vector<std::optional<ColumnValue>> values;
-    values.reserve(view.columns.size());
-    for (ViewColumn const& column : view.columns) {
-        if (column.type == ColumnType::opaque) {
+    values.reserve(names_.size());
+    for (auto const& [plain, indexed] : names_) {
+        if (plain.type == ColumnType::opaque) {
             values.emplace_back(ColumnValue());
-        } else if (auto const member = find(column, json_name(view, column));
-                   member != members.end()) {
-            values.push_back(parse_column(column.type, member->value));
-        } else if (auto const bits = find(column, index_field_of(view, column).written_name);
-                   bits != members.end()) {
+        } else if (auto const member = find(plain); member != members.end()) {
+            values.push_back(parse_column(plain.type, member->value));
+        } else if (auto const bits = find(indexed); bits != members.end()) {
             values.push_back(parse_ordered_bits(bits->value));
         } else {
             values.emplace_back();
         }
     }
     return values;
+}
+
+std::vector<std::optional<ColumnValue>> decode_columns(GrainView const& view,
+                                                       StoreColumns const& columns)
+{
+    return ColumnDecoder(view).decode(columns);
 }
 
 bool complete_columns(GrainView const& view, StoreColumns& columns, StoreColumns const& later)

@@ -3,6 +3,7 @@
 // docs/internals/queries.md. No value can make a database refuse them. Any thread may call these
 // functions.
 
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -116,6 +117,8 @@ public:
     explicit ColumnEncoder(GrainView const& view, StoreColumns const* backfilled = nullptr);
     /// Returns the columns of a row. `values` must have one value for each column of the view.
     StoreColumns encode(ColumnValues values) const;
+    /// Returns whether the encoder serves the backfill of this row too.
+    bool fits(StoreColumns const& backfilled) const;
 
 private:
     struct Column {
@@ -124,10 +127,24 @@ private:
         bool has_cut_copy;      // see `index_field_of`
         std::string plain_head; // `,"name":`
         std::string indexed_head;
+        std::string written_name;
+        bool is_computed = false;
+        bool is_missing_in(StoreColumns const& row) const;
     };
 
     std::string mark_; // the beginning of the indexed object
     std::vector<Column> columns_;
+};
+
+/// Does what `decode_columns` does, and computes the names only once for many rows.
+class ColumnDecoder {
+public:
+    explicit ColumnDecoder(GrainView const& view);
+    std::vector<std::optional<ColumnValue>> decode(StoreColumns const& columns) const;
+
+private:
+    // Has the names of each column in plain and in indexed form, which differ for a float.
+    std::vector<std::array<IndexField, 2>> names_;
 };
 
 /// Returns what an index holds for a row, or nothing if the row lacks one of the fields.

@@ -65,6 +65,7 @@ struct FindIncomplete {
     std::size_t limit = 0;
     bool lists_failed = false; ///< Lists the rows whose mark has `failed_mark_value` instead.
     bool counts = false;       ///< Lets an SQL engine return the number of all such rows instead.
+    bool wants_states = false; ///< Lets an SQL engine fill `ViewResult::states`.
 };
 
 /// Lists, as the keys of its rows, the names of the grain types for which `FindIncomplete` would
@@ -154,6 +155,9 @@ struct ViewResult {
     /// After `CopyColumns`, has the rows of each view by their keys.
     std::vector<std::map<std::string, StoreColumns>> columns_by_view = {};
     std::int64_t count = 0; ///< The result of `SelectPage::Purpose::count`.
+    /// Is empty, or has each of `rows` without its owner and epoch. A state is whole only if it
+    /// matches its checksum, because large states and appended changes are left out.
+    std::vector<StoreRow> states = {};
 };
 
 } // namespace janus::detail

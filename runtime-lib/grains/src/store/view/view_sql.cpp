@@ -278,7 +278,13 @@ ViewStatement ViewSql::find_incomplete(FindIncomplete const& search) const
                 "{}", search.after.value_or("")};
     }
     std::string const order = dialect_.phrases.orders_by_constant ? mark() + ", key" : "key";
-    return {select_where("NULL, NULL", condition, order),
+    constexpr char const* state =
+        "CASE WHEN {0} THEN CAST(indexed_fields AS text) END,"
+        " CASE WHEN {0} THEN CAST(plain_fields AS text) END, CASE WHEN {0} THEN bytes END,"
+        " etag, write_id, revision, checksum";
+    std::string const is_small = fmt::format("length(bytes) BETWEEN 1 AND {}", large_value);
+    return {select_where(search.wants_states ? fmt::format(state, is_small) : "NULL, NULL",
+                         condition, order),
             fmt::format(R"({{"limit":{}}})", search.limit), search.after.value_or("")};
 }
 

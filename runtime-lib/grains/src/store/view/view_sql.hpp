@@ -119,7 +119,8 @@ public:
     /// objects. Their rows, in this order and cut to the limit, are the page. A count is one
     /// statement, whose first column has the number.
     std::vector<ViewStatement> select(SelectPage const& page) const;
-    /// Returns a statement that yields keys. Its parameters do not depend on the view.
+    /// Returns a statement that yields keys, and with `wants_states` also both objects, the bytes,
+    /// etag, write id, revision and checksum. Its parameters do not depend on the view.
     ViewStatement find_incomplete(FindIncomplete const& search) const;
     /// Returns a statement that yields the rows with which `BuildUniqueIndex` is refused.
     ViewStatement find_duplicates(ViewIndex const& index) const;

@@ -50,7 +50,9 @@ StoreColumns give_up_columns(GrainHost& host, GrainType const& type, RowToComput
     return with_failed_backfill(type.exposed->view, one.row.columns);
 }
 
-StoreColumns compute_row(GrainHost& host, GrainType const& type, RowToCompute& one)
+// `encoder` is kept for the next row, which most likely lacks the same columns.
+StoreColumns compute_row(GrainHost& host, GrainType const& type, RowToCompute& one,
+                         std::optional<ColumnEncoder>& encoder)
 try {
     std::unique_ptr<DetachedGrain> const object = type.exposed->make_detached(one.key);
     if (object == nullptr) {
@@ -59,8 +61,10 @@ try {
     restore_detached(type, one.row, *object);
     ColumnValues values;
     object->expose(values);
-    StoreColumns columns =
-        ColumnEncoder(type.exposed->view, &one.row.columns).encode(std::move(values));
+    if (!encoder || !encoder->fits(one.row.columns)) {
+        encoder.emplace(type.exposed->view, &one.row.columns);
+    }
+    StoreColumns columns = encoder->encode(std::move(values));
     merge_columns(columns, one.row.columns);
     return columns;
 } catch (...) {
@@ -77,13 +81,13 @@ std::int64_t number_of_attempts(GrainType const& type, std::string const& mark)
 // The mark changes with the code, so a corrected version is not quarantined.
 std::map<std::size_t, Attempt> begin_attempts(GrainHost& host, GrainType const& type,
                                               std::span<RowToCompute const> rows,
-                                              std::string const& mark)
+                                              std::string const& mark, bool has_page_attempt)
 {
     std::map<std::size_t, Attempt> attempts;
     std::int64_t const number = number_of_attempts(type, mark);
     for (std::size_t i = 0; i < rows.size(); ++i) {
         Attempt& attempt = attempts[i];
-        if (rows[i].row.has_fields()) {
+        if (rows[i].row.has_fields() && !has_page_attempt) {
             attempt =
                 Attempt(host, current_cell(), {std::string(type.name), rows[i].key},
                         {WorkKind::backfill, mark,
@@ -92,6 +96,40 @@ std::map<std::size_t, Attempt> begin_attempts(GrainHost& host, GrainType const& 
         }
     }
     return attempts;
+}
+
+// Yields one attempt that covers all the rows, or nothing if each needs its own. All pages of a
+// type are the same work, so that only one page can end a process before the rows are suspected.
+Task<std::optional<Attempt>> begin_page_attempt(GrainHost& host, GrainType const& type,
+                                                std::span<RowToCompute const> rows,
+                                                std::string mark, Deadline end)
+{
+    StoreKey const page{std::string(type.name), {}};
+    Quarantine* const quarantine = host.runtime().find<Quarantine>();
+    auto const is_listed = [&](std::string const& key) {
+        return quarantine->state_of(subject_of({page.type, key}, WorkKind::backfill, mark))
+            .has_value();
+    };
+    auto const is_suspect = [&] {
+        return quarantine != nullptr && quarantine->has_entries() &&
+               (is_listed(page.key) || std::ranges::any_of(rows, is_listed, &RowToCompute::key));
+    };
+    if (rows.size() <= GrainThresholds::listing_page_size() || is_suspect()) {
+        co_return std::nullopt;
+    }
+    std::int64_t const number = number_of_attempts(type, mark);
+    Attempt attempt(host, current_cell(), page,
+                    {WorkKind::backfill, mark, "the backfill of " + page.type, number, number});
+    while (attempt.is_waiting() && !is_suspect() && !host.is_stopping() && deadline_in(0) < end) {
+        auto waiting = until([&] { return !attempt.is_waiting(); },
+                             deadline_in(stop_poll_interval.millis()), WaitsFor::work);
+        co_await waiting;
+    }
+    if (attempt.verdict() != AttemptVerdict::run || is_suspect()) {
+        co_return std::nullopt;
+    }
+    attempt.begin();
+    co_return std::move(attempt);
 }
 
 } // namespace
@@ -136,13 +174,24 @@ Task<std::vector<LoadResult>> read_rows(GrainHost& host, GrainType const& type,
 Task<> compute_columns(GrainHost& host, GrainType const& type, std::span<RowToCompute> rows)
 {
     std::string const mark = completeness_mark(type.exposed->view);
-    std::map<std::size_t, Attempt> attempts = begin_attempts(host, type, rows, mark);
+    Deadline const end = deadline_in(view_request_timeout.millis());
+    auto beginning = begin_page_attempt(host, type, rows, mark, end);
+    std::optional<Attempt> const of_page = co_await beginning;
+    auto attempts = begin_attempts(host, type, rows, mark, of_page.has_value());
     auto const is_decided = [](auto const& entry) { return !entry.second.is_waiting(); };
-    for (Deadline const end = deadline_in(view_request_timeout.millis());;) {
+    for (std::optional<ColumnEncoder> encoder;;) {
         for (auto next = attempts.begin();
              (next = std::find_if(next, attempts.end(), is_decided)) != attempts.end();
              next = attempts.erase(next)) {
             auto& [i, attempt] = *next;
+            // Schema migrations can be slow, so a large page must not keep its worker or its node.
+            if (of_page && (i + 1) % GrainThresholds::listing_page_size() == 0) {
+                auto yielding = yield();
+                co_await yielding;
+                if (host.is_stopping()) {
+                    co_return;
+                }
+            }
             if (rows[i].row.omitted_bytes != 0) {
                 auto reading = read_rows(host, type, std::vector(1, rows[i].key));
                 std::vector<LoadResult> whole = co_await reading;
@@ -163,7 +212,7 @@ Task<> compute_columns(GrainHost& host, GrainType const& type, std::span<RowToCo
                     host, type, rows[i], "this code has ended processes, and is quarantined");
             } else {
                 attempt.begin();
-                rows[i].computed = compute_row(host, type, rows[i]);
+                rows[i].computed = compute_row(host, type, rows[i], encoder);
             }
             std::exchange(rows[i].row.bytes, {});
         }
@@ -185,6 +234,11 @@ constexpr Duration backfill_interval = seconds(1);
 // The schema is checked rarely, because a missing permission lasts, and because an index is only
 // lost when another version of the program starts.
 constexpr Duration schema_check_interval = seconds(60);
+// A long pass shows its progress in the log, without flooding it.
+constexpr Duration progress_interval = seconds(5);
+// Each commit writes most pages of an index again, so a page of rows is large. Its write delays the
+// commits of grains by some tens of milliseconds.
+constexpr std::size_t max_page_growth = 32;
 
 // By default, a check is due at once, and also removes the objects of other versions.
 struct SchemaCheck {
@@ -416,10 +470,11 @@ private:
     Task<bool> fill_all(Store& store, FindIncomplete& search)
     {
         search.limit = scan_page_rows(store.shard_count());
+        search.wants_states = true;
         while (is_responsible() && host_.runtime().congested_store.load() == nullptr) {
             Duration const start = now();
             auto searching = call_view(store, {view_, search});
-            ViewResult const found = co_await searching;
+            ViewResult found = co_await searching;
             if (!search.lists_failed) {
                 state_->has_search_failed = found.status != StoreStatus::done;
             }
@@ -430,14 +485,18 @@ private:
                 co_return found.status == StoreStatus::done;
             }
             has_found_rows_ = true;
-            Task<bool> filling = fill_page(store, found.rows);
+            bool const may_have_more = found.rows.size() == search.limit;
+            std::size_t const count = found.rows.size();
+            Task<bool> filling = fill_page(store, found);
             bool const is_filled = co_await filling;
-            if (!is_filled || found.rows.size() < search.limit) {
+            if (!is_filled || (!may_have_more && found.rows.size() == count)) {
                 co_return is_filled;
             }
             search.after = found.rows.back().key;
+            search.limit = std::min(2 * found.rows.size(),
+                                    max_page_growth * GrainThresholds::listing_page_size());
             if (!search.lists_failed) {
-                Task<> counting = count_page(store, search);
+                Task<> counting = count_page(store, search, std::ssize(found.rows));
                 co_await counting;
             }
             bool const hurries = restore_of(host_, type_) == Restore::pending;
@@ -448,28 +507,42 @@ private:
     }
 
     // The remaining rows are counted once, after the first page.
-    Task<> count_page(Store& store, FindIncomplete rest)
+    Task<> count_page(Store& store, FindIncomplete rest, std::int64_t rows)
     {
-        auto const rows = static_cast<std::int64_t>(rest.limit);
-        if (update_progress(host_, type_, [&](auto& one) { one.filled += rows; }).total == 0) {
+        auto const done = update_progress(host_, type_, [&](auto& one) { one.filled += rows; });
+        if (done.total == 0) {
+            next_report_ = now() + progress_interval;
             rest.counts = true;
             auto counting = call_view(store, {view_, rest});
             ViewResult const counted = co_await counting;
             update_progress(host_, type_, [&](auto& one) { one.total = rows + counted.count; });
+        } else if (now() >= next_report_) {
+            next_report_ = now() + progress_interval;
+            host_.runtime().log().write(
+                LogLevel::info, fmt::format("filling the indexes of {}: {} of {} rows", type_.name,
+                                            done.filled, std::max(done.filled, done.total)));
         }
     }
 
     // Yields false if the store has failed, or the quarantine has held a row up. A row that is
-    // skipped here keeps its columns, so the next pass finds it again.
-    Task<bool> fill_page(Store& store, std::vector<ViewResult::Row> const& rows)
+    // skipped here keeps its columns, so the next pass finds it again. The states that the search
+    // has left out may be large, so the page is cut short if it has many of those.
+    Task<bool> fill_page(Store& store, ViewResult& found)
     {
+        std::vector<RowToCompute> states;
         std::vector<std::string> keys;
-        for (ViewResult::Row const& row : rows) {
-            keys.push_back(row.key);
+        for (std::size_t i = 0; i < found.rows.size(); ++i) {
+            if (i < found.states.size() &&
+                found.states[i].checksum == checksum_of(found.states[i].bytes)) {
+                states.push_back({found.rows[i].key, std::move(found.states[i])});
+            } else if (keys.size() < scan_page_rows(store.shard_count())) {
+                keys.push_back(found.rows[i].key);
+            } else {
+                found.rows.resize(i);
+            }
         }
         auto reading = read_rows(host_, type_, keys);
         std::vector<LoadResult> results = co_await reading;
-        std::vector<RowToCompute> states;
         bool has_all = true;
         for (std::size_t i = 0; i < keys.size(); ++i) {
             if (results[i].status == StoreStatus::done) {
@@ -490,8 +563,8 @@ private:
         co_return has_all&& is_stored;
     }
 
-    // Yields false if the store has failed. If a unique index refuses the rows, they are stored one
-    // by one, and those that it still refuses get the failed mark.
+    // Yields false if the store has failed. If a unique index refuses the rows, each half is stored
+    // on its own, and a single row that it still refuses gets the failed mark.
     Task<bool> store_columns(Store& store, std::span<RowToCompute const> rows)
     {
         FillColumns fill;
@@ -511,16 +584,17 @@ private:
             co_await marking;
             co_return true;
         }
-        for (std::size_t i = 0; i < rows.size(); ++i) {
-            Task<bool> storing = store_columns(store, rows.subspan(i, 1));
-            co_await storing;
-        }
+        Task<bool> first = store_columns(store, rows.first(rows.size() / 2));
+        co_await first;
+        Task<bool> second = store_columns(store, rows.subspan(rows.size() / 2));
+        co_await second;
         co_return true;
     }
 
     GrainHost& host_;
     std::shared_ptr<BackfillState> const state_;
     bool has_found_rows_ = false;
+    Duration next_report_;
     GrainType const& type_ = state_->type;
     GrainView const& view_ = type_.exposed->view;
     SchemaCheck& schema_check_ = state_->schema_check;

@@ -94,15 +94,19 @@ SelectPage with_cut_texts(SelectPage page)
     return page;
 }
 
-ViewRow decode_row(GrainView const& view, ViewResult::Row const& row)
+// Returns a function that makes a ViewRow from each row that a query has found.
+auto row_decoder(GrainView const& view)
 {
-    ViewRow decoded{row.key, {}};
-    for (std::optional<ColumnValue>& value : decode_columns(view, row.columns)) {
-        bool const is_key = view.columns[decoded.values.size()].role == ColumnRole::key;
-        decoded.is_complete &= value.has_value() || is_key;
-        decoded.values.push_back(std::move(value).value_or(ColumnValue()));
-    }
-    return decoded;
+    return [&view, decoder = ColumnDecoder(view)](ViewResult::Row const& row) {
+        ViewRow decoded{row.key, {}};
+        decoded.values.reserve(view.columns.size());
+        for (std::optional<ColumnValue>& value : decoder.decode(row.columns)) {
+            bool const is_key = view.columns[decoded.values.size()].role == ColumnRole::key;
+            decoded.is_complete &= value.has_value() || is_key;
+            decoded.values.push_back(std::move(value).value_or(ColumnValue()));
+        }
+        return decoded;
+    };
 }
 
 // Returns the row's whole values for the fields of an index.
@@ -196,11 +200,12 @@ Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, SelectPa
         if (checked.failure) {
             co_return ViewResult{.failure = *checked.failure};
         }
+        auto const decode_row = row_decoder(view);
         for (std::size_t i = 0; i < found.rows.size() && visible.rows.size() < wanted.limit; ++i) {
             ViewResult::Row const& row = found.rows[i];
             bool const is_wanted =
                 !has_long_text ||
-                wanted.selects(index_values_of(view, page.index, decode_row(view, row)));
+                wanted.selects(index_values_of(view, page.index, decode_row(row)));
             if (checked.is_visible[i] && is_wanted && earlier_keys.insert(row.key).second) {
                 if (is_count) {
                     ++visible.count;
@@ -212,7 +217,7 @@ Task<ViewResult> select_visible(GrainHost& host, GrainType const& type, SelectPa
         if (visible.rows.size() == wanted.limit || found.rows.size() < page.limit) {
             co_return visible;
         }
-        page.after = position_of(view, page.index, decode_row(view, found.rows.back()));
+        page.after = position_of(view, page.index, decode_row(found.rows.back()));
         page.limit = std::min(page.limit * 2, max_page_rows);
     }
 }
@@ -340,9 +345,7 @@ Task<Result<std::vector<ViewRow>, Error>> query_rows(GrainType const& type, std:
         co_return std::move(found).failure();
     }
     std::vector<ViewRow> rows;
-    for (ViewResult::Row const& row : (*found).rows) {
-        rows.push_back(decode_row(view, row));
-    }
+    std::ranges::transform((*found).rows, std::back_inserter(rows), row_decoder(view));
     co_return std::move(rows);
 }
 
@@ -468,8 +471,9 @@ Task<Result<Unit, Error>> run_query(QueryHandle prepared, void* rows)
         co_return std::move(found).failure();
     }
     std::vector<KeyField> key_fields;
+    auto const decode_row = row_decoder(prepared->type.exposed->view);
     for (ViewResult::Row const& stored : (*found).rows) {
-        ViewRow const one = decode_row(prepared->type.exposed->view, stored);
+        ViewRow const one = decode_row(stored);
         bool fits = false;
         make_and_fill(rows, prepared->rows_type, 0,
                       [&](void* row) { fits = from_view_row(one, row, *prepared, key_fields); });

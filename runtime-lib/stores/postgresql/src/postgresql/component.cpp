@@ -21,7 +21,8 @@ JANUS_COMPONENT(postgresql)
                       .export_rows = export_postgresql_rows,
                       .open_for_reading = open_postgresql_for_reading,
                       .find_damage = find_postgresql_damage,
-                      .open_for_restore = open_postgresql_for_restore});
+                      .open_for_restore = open_postgresql_for_restore,
+                      .export_in_order = export_postgresql_in_order});
 }
 
 } // namespace janus::detail

@@ -29,51 +29,147 @@ constexpr Duration check_timeout = seconds(3'600);
 
 using TablesVisitor = std::function<void(Pipeline&, Tables)>;
 
-// Runs `select` through a cursor. Calls `visit` for each row, with its page and its number there.
-void for_each_result(Pipeline& server, Tables tables, std::string const& select,
-                     std::function<void(Pipeline::Rows const&, int)> const& visit)
-{
-    server.queue(tables.sql("DECLARE exported CURSOR FOR " + select).c_str());
-    for (;;) {
-        Pipeline::Rows const page = server.query("FETCH 256 FROM exported");
-        for (int at = 0; at < page.count(); ++at) {
-            visit(page, at);
-        }
-        if (page.count() == 0) {
-            server.queue("CLOSE exported");
-            server.run();
-            return;
+// A page of `export_in_order` leaves out larger values, which are then read one by one.
+constexpr std::size_t max_paged_bytes = 32 << 10;
+
+// Reads the result of a query a page at a time. The cursor is closed after its last row.
+class Cursor {
+public:
+    Cursor(Pipeline& server, std::string name, std::string const& select)
+        : server_(server), name_(std::move(name))
+    {
+        server.queue(fmt::format("DECLARE {} NO SCROLL CURSOR FOR {}", name_, select).c_str());
+        next();
+    }
+
+    bool has_row() const { return at < page.count(); }
+    void next()
+    {
+        if (++at >= page.count()) {
+            at = 0;
+            page = server_.query(("FETCH 512 FROM " + name_).c_str());
+            if (!has_row()) {
+                server_.query(("CLOSE " + name_).c_str());
+            }
         }
     }
-}
+
+    Pipeline::Rows page{nullptr};
+    int at = 0; // the present row of `page`
+
+private:
+    Pipeline& server_;
+    std::string const name_;
+};
 
 StoreKey key_in(Pipeline::Rows const& page, int at)
 {
     return {std::string(page.bytes(0, at)), std::string(page.bytes(1, at))};
 }
 
+// The first write of a row never appends.
+constexpr char const* state_sql = R"(
+    CASE WHEN etag = 1 THEN bytes ELSE bytes || coalesce((
+        SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
+        WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), '') END)";
+
+// Returns a query for `row_in`. Its ninth column is the stored key.
+std::string select_rows(std::string_view condition, std::string_view columns = "NULL, NULL")
+{
+    return fmt::format(R"(
+        SELECT type, {} AS whole_key, {} AS state, etag, stored_at, revision, checksum,
+            next_reminder, key, {}
+        FROM janus_grains g WHERE (etag <> 0 OR checksum <> 0) /*+AND bucket = ?*/ AND {})",
+                       whole_key_sql(), state_sql, columns, condition);
+}
+
+StoreRow row_in(StoreKey const& key, Pipeline::Rows const& page, int at)
+{
+    StoreRow row{.has_state = !page.is_null(2, at),
+                 .bytes = std::string(page.bytes(2, at)),
+                 .etag = page.number(3, at),
+                 .stored_at = page.time(4, at),
+                 .revision = static_cast<std::uint32_t>(page.number(5, at)),
+                 .checksum = page.number(6, at),
+                 .next_reminder = page.time(7, at),
+                 .columns = {std::string(page.bytes(9, at)), std::string(page.bytes(10, at))}};
+    row.checksum = written_checksum(key, row);
+    return row;
+}
+
 void visit_rows(Pipeline& server, Tables tables, std::string_view condition,
                 RowVisitor const& visit)
 {
-    std::string const select = fmt::format(R"(
-        SELECT type, {}, bytes || coalesce((
-                SELECT string_agg(c.bytes, '' ORDER BY c.etag) FROM janus_changes c
-                WHERE c.type = g.type AND c.key = g.key /*+AND c.bucket = ?*/), ''),
-            etag, stored_at, revision, checksum, next_reminder
-        FROM janus_grains g WHERE (etag <> 0 OR checksum <> 0) AND {} /*+AND bucket = ?*/)",
-                                           whole_key_sql(), condition);
-    for_each_result(server, tables, select, [&](Pipeline::Rows const& page, int at) {
-        StoreKey const key = key_in(page, at);
-        StoreRow row{.has_state = !page.is_null(2, at),
-                     .bytes = std::string(page.bytes(2, at)),
-                     .etag = page.number(3, at),
-                     .stored_at = page.time(4, at),
-                     .revision = static_cast<std::uint32_t>(page.number(5, at)),
-                     .checksum = page.number(6, at),
-                     .next_reminder = page.time(7, at)};
-        row.checksum = written_checksum(key, row);
-        visit(key, std::move(row));
-    });
+    for (Cursor rows(server, "rows", tables.sql(select_rows(condition))); rows.has_row();
+         rows.next()) {
+        StoreKey const key = key_in(rows.page, rows.at);
+        visit(key, row_in(key, rows.page, rows.at));
+    }
+}
+
+// Visits the entries of the row with the stored key `row`, and skips those that precede them.
+void visit_entries(Pipeline& server, Tables const& tables, Cursor& entries, StoredKey row,
+                   OrderedExport const& wanted)
+{
+    auto const& [page, at] = std::tie(entries.page, entries.at);
+    for (; entries.has_row(); entries.next()) {
+        if (StoredKey const owner{page.bytes(0, at), page.bytes(1, at)}; owner > row) {
+            return;
+        } else if (owner < row) {
+            continue;
+        }
+        std::optional<Pipeline::Rows> large;
+        if (page.is_null(4, at)) {
+            std::string const sql = tables.sql(
+                "SELECT value FROM janus_entries WHERE id = $1 AND key = $2 /*+AND bucket = ?*/");
+            large = server.query(sql.c_str(), {page.number(6, at), page.bytes(3, at)});
+        }
+        wanted.visit_entry(static_cast<std::uint32_t>(page.number(2, at)), page.bytes(3, at),
+                           large ? large->bytes(0) : page.bytes(4, at),
+                           static_cast<std::int32_t>(page.number(5, at)));
+    }
+}
+
+// Merges a cursor for the rows with one for the entries. OFFSET 0 keeps the order of a subquery,
+// and makes the server compute each state once.
+void visit_in_order(Pipeline& server, Tables const& tables, OrderedExport const& wanted)
+{
+    constexpr char const* paged_rows = R"(
+        SELECT type, whole_key, CASE WHEN length(state) <= {0} THEN state END, etag, stored_at,
+            revision, checksum, next_reminder, key, CASE WHEN length(state) <= {0} THEN indexed END,
+            CASE WHEN length(state) <= {0} THEN plain END, length(state) > {0}
+        FROM ({1} OFFSET 0) found)";
+    constexpr char const* paged_entries = R"(
+        SELECT type, t.key, tag, e.key, CASE WHEN length(value) <= {} THEN value END, checksum, t.id
+        FROM (SELECT * FROM janus_tables WHERE type > '' /*+AND bucket = ?*/
+              ORDER BY type, key, tag OFFSET 0) t,
+            LATERAL (SELECT * FROM janus_entries WHERE id = t.id /*+AND bucket = ?*/
+                     ORDER BY key OFFSET 0) e)";
+    char const* const columns = wanted.wants_columns
+                                    ? "indexed_fields::text AS indexed, plain_fields::text AS plain"
+                                    : "NULL::text AS indexed, NULL::text AS plain";
+    server.query("SELECT set_config('enable_sort', 'off', true)");
+    std::optional<Cursor> entries;
+    if (tables != Tables::catalog() && has_entry_tables(server)) {
+        entries.emplace(server, "entries", tables.sql(fmt::format(paged_entries, max_paged_bytes)));
+    }
+    std::string const all = select_rows("true ORDER BY type, key", columns);
+    std::string const one = tables.sql(select_rows("type = $1 AND key = $2", columns));
+    for (Cursor rows(server, "rows", tables.sql(fmt::format(paged_rows, max_paged_bytes, all)));
+         rows.has_row(); rows.next()) {
+        StoreKey const key = key_in(rows.page, rows.at);
+        StoredKey const stored{key.type, rows.page.bytes(8, rows.at)};
+        wanted.visit(key,
+                     rows.page.number(11, rows.at) == 0
+                         ? row_in(key, rows.page, rows.at)
+                         : row_in(key, server.query(one.c_str(), {key.type, stored.second}), 0));
+        if (entries) {
+            visit_entries(server, tables, *entries, stored, wanted);
+        }
+    }
+    if (entries && entries->has_row()) {
+        server.query("CLOSE entries");
+    }
 }
 
 // Reads all rows of tables that may have damaged pages. A row may be visited more than once.
@@ -136,14 +232,14 @@ private:
         }
     }
 
-    // Reports the keys in a range with a made-up row that has no state.
+    // Reports the keys in a range with a made-up row whose checksum is wrong.
     void visit_as_damaged(Pipeline& server, Tables const& table, std::string const& range)
     {
-        for_each_result(server, table,
-                        "SELECT type, key FROM janus_grains g WHERE /*+bucket = ? AND*/ " + range,
-                        [&](Pipeline::Rows const& page, int at) {
-                            visit_(key_in(page, at), {.bytes = {}, .etag = 1, .checksum = 1});
-                        });
+        std::string const sql = "SELECT type, key FROM janus_grains g WHERE /*+bucket = ? AND*/ ";
+        for (Cursor rows(server, "rows", table.sql(sql + range)); rows.has_row(); rows.next()) {
+            visit_(key_in(rows.page, rows.at),
+                   {.has_state = true, .bytes = {}, .etag = 1, .checksum = 1});
+        }
     }
 
     bool try_read(Pipeline& server, std::function<void()> const& read)
@@ -167,30 +263,36 @@ private:
 // The server keeps large values in pages of their own, which it reads only if it needs a value.
 void read_large_values(Pipeline& server, Tables tables)
 {
-    for (std::string const table : {"janus_grains", "janus_changes"}) {
-        server.queue(
-            tables.sql("SELECT count(bytes || '') FROM " + table + " /*+WHERE bucket = ?*/")
-                .c_str());
+    std::vector<std::string> selects{"bytes || '') FROM janus_grains",
+                                     "bytes || '') FROM janus_changes"};
+    if (tables != Tables::catalog() && has_entry_tables(server)) {
+        selects.emplace_back("value || '') FROM janus_entries");
+    }
+    for (std::string const& select : selects) {
+        server.queue(tables.sql("SELECT count(" + select + " /*+WHERE bucket = ?*/").c_str());
     }
     server.run();
 }
 
 // The session forbids scans of tables, so the inner queries below use the indexes. An outer query
 // has no condition that an index could serve, except for the bucket.
-void find_hidden_rows(Pipeline& server, Tables tables, std::vector<StoreDamage>& found)
+void find_hidden_rows(Pipeline& server, Tables tables, DamageCheck check,
+                      std::vector<StoreDamage>& found)
 {
     auto const report = [&](char const* problem, std::string const& select) {
-        for_each_result(server, tables, select, [&](Pipeline::Rows const& page, int at) {
-            found.push_back({problem, key_in(page, at)});
-        });
+        for (Cursor rows(server, "rows", tables.sql(select)); rows.has_row(); rows.next()) {
+            found.push_back({problem, key_in(rows.page, rows.at)});
+        }
     };
-    report("the store cannot find its row",
-           fmt::format(R"(
+    if (check == DamageCheck::for_lookups || !found.empty()) {
+        report("the store cannot find its row",
+               fmt::format(R"(
         SELECT type, {0} FROM janus_grains g WHERE etag <> 0 /*+AND bucket = ?*/
             AND (g.key <> {1} OR ARRAY[g.etag] <> ARRAY(
                 SELECT i.etag FROM janus_grains i
                 WHERE i.type = g.type AND i.key = g.key /*+AND i.bucket = ?*/)))",
-                       whole_key_sql(), stored_key_sql(whole_key_sql())));
+                           whole_key_sql(), stored_key_sql(whole_key_sql())));
+    }
     report("the index of reminders is damaged at the time of its reminder",
            fmt::format(R"(
         SELECT type, {} FROM (
@@ -205,7 +307,8 @@ void find_hidden_rows(Pipeline& server, Tables tables, std::vector<StoreDamage>&
                        whole_key_sql()));
 }
 
-// Runs a query that counts rows, once through the index that its condition uses and once without.
+// Runs a query that counts or sums rows, once through the index that its condition uses and once
+// without.
 bool lacks_index_entries(Pipeline& server, Tables tables, std::string const& counting)
 {
     std::string const count = tables.sql(counting + " /*+AND bucket = ?*/");
@@ -220,11 +323,14 @@ bool lacks_index_entries(Pipeline& server, Tables tables, std::string const& cou
     return results[1].number(0) != results[3].number(0);
 }
 
-// With buckets, the outer queries may read through the primary key, and would miss what it lacks.
+// The first sum covers the rows to which the index leads, and the second the keys that it holds.
 void check_indexes(Pipeline& server, Tables tables, std::vector<StoreDamage>& found)
 {
     if (lacks_index_entries(server, tables,
-                            "SELECT count(etag) FROM janus_grains WHERE type >= ''")) {
+                            "SELECT sum(hashtid(ctid)) FROM janus_grains WHERE type >= ''") ||
+        lacks_index_entries(server, tables,
+                            "SELECT sum(hashtext(type) # hashtext(encode(key, 'hex')))"
+                            " FROM janus_grains WHERE type >= ''")) {
         found.push_back({"the index of the rows does not match their table"});
     }
     if (tables == Tables::catalog() || !has_entry_tables(server)) {
@@ -257,10 +363,10 @@ void begin_snapshot(Pipeline& server)
 // Whether the workers' snapshots must show one instant, for which writes are paused.
 enum class Snapshots : std::uint8_t { simultaneous, independent };
 
-// Calls `visit` for each shard of Citus, in a snapshot on its worker. Throws if a shard has moved
-// meanwhile.
-void visit_shards(std::shared_ptr<SessionGroup> const& group, Snapshots snapshots, Duration timeout,
-                  TablesVisitor const& visit)
+// Calls `visit` for the catalog and for each shard of Citus, in a snapshot on its server. Throws if
+// a shard has moved meanwhile.
+void visit_shards(std::shared_ptr<SessionGroup> const& group, Pipeline& catalog,
+                  Snapshots snapshots, Duration timeout, TablesVisitor const& visit)
 {
     Coordinator coordinator(group);
     ShardMap const map = coordinator.read_map();
@@ -269,7 +375,9 @@ void visit_shards(std::shared_ptr<SessionGroup> const& group, Snapshots snapshot
         workers.try_emplace(number, coordinator.make_worker_group(address), timeout)
             .first->second.open();
     }
+    catalog.query("ROLLBACK");
     auto const begin_snapshots = [&] {
+        begin_snapshot(catalog);
         for (auto& [number, session] : workers) {
             begin_snapshot(session.server());
         }
@@ -279,6 +387,7 @@ void visit_shards(std::shared_ptr<SessionGroup> const& group, Snapshots snapshot
     } else {
         begin_snapshots();
     }
+    visit(catalog, Tables::catalog());
     for (ShardMap::Shard const& shard : map.shards) {
         visit(workers.at(shard.group).server(), Tables::of_bucket(shard.bucket));
     }
@@ -298,9 +407,10 @@ try {
     require_tables(server, name);
     require_whole_store(server, name);
     group->has_buckets = has_bucket_column(server);
-    visit(server, group->has_buckets ? Tables::catalog() : Tables::plain());
     if (group->has_buckets) {
-        visit_shards(group, snapshots, timeout, visit);
+        visit_shards(group, server, snapshots, timeout, visit);
+    } else {
+        visit(server, Tables::plain());
     }
 } catch (PostgresError const& error) {
     throw StoreError(log_line_for(address, error));
@@ -318,22 +428,21 @@ void export_postgresql_rows(std::string const& address, RowVisitor const& visit)
     }
 }
 
-// A listing leaves out the erased rows, so their checksums are checked here.
-std::vector<StoreDamage> find_postgresql_damage(std::string const& address)
+void export_postgresql_in_order(std::string const& address, OrderedExport const& wanted)
+{
+    visit_tables(address, Snapshots::simultaneous, export_timeout,
+                 [&](Pipeline& server, Tables tables) { visit_in_order(server, tables, wanted); });
+}
+
+std::vector<StoreDamage> find_postgresql_damage(std::string const& address, DamageCheck check)
 {
     std::vector<StoreDamage> found;
-    auto const check_erased = [&](StoreKey const& key, StoreRow const& row) {
-        if (row.checksum != 0) {
-            found.push_back({false_erasure_text, key});
-        }
-    };
     visit_tables(address, Snapshots::independent, check_timeout,
                  [&](Pipeline& server, Tables tables) {
                      try {
-                         visit_rows(server, tables, "bytes IS NULL", check_erased);
-                         find_hidden_rows(server, tables, found);
-                         read_large_values(server, tables);
                          check_indexes(server, tables, found);
+                         find_hidden_rows(server, tables, check, found);
+                         read_large_values(server, tables);
                      } catch (PostgresError const& error) {
                          if (!error.is_damaged_page()) {
                              throw;

@@ -15,8 +15,10 @@ namespace janus::detail {
 
 /// Implements `StoreEngine::export_rows`.
 void export_postgresql_rows(std::string const& address, RowVisitor const& visit);
+/// Implements `StoreEngine::export_in_order`.
+void export_postgresql_in_order(std::string const& address, OrderedExport const& wanted);
 /// Implements `StoreEngine::find_damage`.
-std::vector<StoreDamage> find_postgresql_damage(std::string const& address);
+std::vector<StoreDamage> find_postgresql_damage(std::string const& address, DamageCheck check);
 
 /// Adds a sentence if all standbys of the server are asynchronous. Throws PostgresError.
 void check_standbys(Session& session, std::vector<std::string>& problems);

@@ -217,16 +217,6 @@ public:
             group_->warn(line);
         }
     }
-    void read_from_snapshot() override
-    try {
-        if (shards_ != nullptr) {
-            shards_->begin_snapshot();
-        }
-        context_.wants_snapshot = true;
-        check_entries();
-    } catch (PostgresError const& error) {
-        throw StoreError(log_line_for(group_->finder.url(), error));
-    }
     void exit_when_replaced(Log& log) override { context_.watch_log = &log; }
     void watch_clock(NodeClock& clock) override { main_->watch_clock(clock); }
     std::unique_ptr<MemberTable> open_members() override
@@ -291,7 +281,7 @@ private:
     std::vector<std::string> warnings_; // what was found before there was a log
     std::unique_ptr<LaneRouter> router_;
     ShardRouter* shards_ = nullptr; // points to router_, if the store is on Citus
-    PostgresqlMarking marking_{group_};
+    PostgresqlMarking marking_{group_, *this};
     std::atomic<std::size_t> purged_shard_{0};
     RequestLimit proofs_; // the listings that precede queries
     std::shared_ptr<SharedSession> const view_session_ = std::make_shared<SharedSession>(group_);

@@ -456,10 +456,28 @@ private:
         std::size_t const position = begin_reading(time_left_());
         queue(ViewSql(view, dialect()).find_incomplete(search));
         ViewResult result{StoreStatus::done};
+        Pipeline::Rows const rows = read()[position];
         if (search.counts) {
-            result.count = static_cast<std::int64_t>(read()[position].number(0));
+            result.count = static_cast<std::int64_t>(rows.number(0));
+        } else if (!search.wants_states) {
+            add_rows(result, rows, search.limit);
         } else {
-            add_rows(result, read()[position], search.limit);
+            for (int i = 0; i < rows.count(); ++i) {
+                StoreKey const key{std::string(view.type), std::string(rows.bytes(0, i))};
+                StoreRow row{
+                    .has_state = true,
+                    .bytes = std::string(rows.bytes(3, i)),
+                    .etag = rows.number(4, i),
+                    .write_id = rows.number(5, i),
+                    .stored_at = rows.time(8, i),
+                    .revision = static_cast<std::uint32_t>(rows.number(6, i)),
+                    .checksum = rows.number(7, i),
+                    .next_reminder = rows.time(9, i),
+                    .columns = {std::string(rows.bytes(1, i)), std::string(rows.bytes(2, i))}};
+                row.checksum = written_checksum(key, row);
+                result.rows.push_back({key.key});
+                result.states.push_back(std::move(row));
+            }
         }
         return result;
     }
@@ -489,7 +507,7 @@ private:
     ViewResult execute(GrainView const& view, FillColumns const& fill)
     {
         if (!group_->has_buckets) {
-            fill_columns(view, Tables::plain(), fill);
+            fill_columns(view, Tables::plain(), fill.rows);
             return {StoreStatus::done};
         }
         Pipeline::Rows const buckets =
@@ -500,38 +518,47 @@ private:
                 row);
         }
         for (auto const& [shard, part] : by_shard) {
-            fill_columns(view, Tables::of_bucket(buckets.number(0, static_cast<int>(shard))), part);
+            fill_columns(view, Tables::of_bucket(buckets.number(0, static_cast<int>(shard))),
+                         part.rows);
         }
         return {StoreStatus::done};
     }
 
     // The statement never waits for a row, so it cannot deadlock with a batch of commits. It has no
-    // join with the table, for which a planner without statistics would read all rows.
-    void fill_columns(GrainView const& view, Tables tables, FillColumns const& fill)
+    // join with the table, for which a planner without statistics would read all rows. Instead,
+    // `width_bucket` finds the place of each row by a binary search.
+    void fill_columns(GrainView const& view, Tables tables, std::span<FillColumns::Row const> rows)
     {
+        // The server walks an array of texts to find an element, and keeps the rows locked.
+        constexpr std::size_t max_rows = 512;
+        for (; rows.size() > max_rows; rows = rows.subspan(max_rows)) {
+            fill_columns(view, tables, rows.first(max_rows));
+        }
         Pipeline::Array keys(Pipeline::Array::bytea), etags, write_ids,
             indexed(Pipeline::Array::text), plain(Pipeline::Array::text);
-        for (FillColumns::Row const& row : fill.rows) {
+        for (FillColumns::Row const& row : rows) {
             keys.add(row.key);
             etags.add(row.etag);
             write_ids.add(row.write_id);
             indexed.add(row.columns.indexed);
             plain.add(row.columns.plain);
         }
+        constexpr char const* number = R"(
+            (ARRAY(SELECT number FROM locked ORDER BY place))[
+                width_bucket(g.ctid, ARRAY(SELECT place FROM locked ORDER BY place))])";
         std::string const update = fmt::format(R"(
             WITH locked AS MATERIALIZED (
-                SELECT g.place, f.indexed, f.plain
-                FROM unnest($2::bytea[], $3::int8[], $4::int8[], $5::text[], $6::text[])
-                    AS f(key, etag, write_id, indexed, plain),
+                SELECT g.place, f.number
+                FROM unnest($2::bytea[], $3::int8[], $4::int8[]) WITH ORDINALITY
+                    AS f(key, etag, write_id, number),
                 LATERAL (SELECT ctid AS place FROM janus_grains
-                         WHERE type = $1 AND key = {} AND etag = f.etag
+                         WHERE type = $1 AND key = {0} AND etag = f.etag
                              AND coalesce(write_id, 0) = f.write_id /*+AND bucket = ?*/
                          FOR UPDATE SKIP LOCKED) g)
-            UPDATE janus_grains g
-            SET indexed_fields = (SELECT indexed::jsonb FROM locked WHERE place = g.ctid),
-                plain_fields = (SELECT nullif(plain, '')::jsonb FROM locked WHERE place = g.ctid)
+            UPDATE janus_grains g SET indexed_fields = ($5::text[])[{1}]::jsonb,
+                plain_fields = nullif(($6::text[])[{1}], '')::jsonb
             WHERE g.ctid = ANY (ARRAY(SELECT place FROM locked)) /*+AND g.bucket = ?*/)",
-                                               stored_key_sql("f.key"));
+                                               stored_key_sql("f.key"), number);
         queue_begin("BEGIN ISOLATION LEVEL READ COMMITTED", time_left_());
         server().queue(types_.narrow(tables, view.type).sql(update).c_str(),
                        {view.type, keys, etags, write_ids, indexed, plain});

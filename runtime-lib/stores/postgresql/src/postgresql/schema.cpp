@@ -9,6 +9,9 @@
 #include <janus/store.hpp>
 #include <janus/string.hpp>
 
+#include "postgresql/statements.hpp"
+#include "seams/real_world.hpp"
+#include "store/hashes.hpp"
 #include "store/view/view_sql.hpp"
 #include "values/assertion.hpp"
 
@@ -382,6 +385,45 @@ RestoreMark read_postgresql_mark(Pipeline& server)
     return server.query("SELECT max(restore) FROM janus_format").number(0);
 }
 
+// A row that was deleted by hand has left its changes, which must not become part of the new state.
+void copy_rows(Pipeline& server, std::span<StoreWrite const> writes, std::uint64_t owner)
+{
+    std::string const& type = writes[0].key.type;
+    Pipeline::Array keys(Pipeline::Array::bytea), rows, tables, entries;
+    std::uint64_t const first_id = RealRandom().next() >> 2; // leaves room for the sum
+    std::uint64_t id = first_id;
+    for (StoreWrite const& write : writes) {
+        auto const number = [](RowTime time) { return static_cast<std::uint64_t>(time.millis()); };
+        std::string const& indexed = columns_after(write).indexed;
+        std::string const jsonb = '\1' + indexed; // begins with the version of its format
+        keys.add(write.key.key);
+        rows.add_row({type, write.key.key, owner, std::uint64_t{write.revision},
+                      number(write.purge_at), indexed.empty() ? Pipeline::Value(nullptr) : jsonb,
+                      number(write.next_reminder), std::uint64_t{1}, write.write_id,
+                      number(write.stored_at), stored_checksum(write), write.bytes.str()});
+        for (MergedTableChange const& change : table_changes_of(write)) {
+            tables.add_row({++id, std::uint64_t{change.table}, type, write.key.key});
+            std::uint64_t const of_table = checksum_of_table(write.key, change.table);
+            for (auto const* const entry : change.entries) {
+                auto const& [key, value] = *entry;
+                Pipeline::Value const wide(
+                    static_cast<std::uint64_t>(checksum_of_entry(of_table, key, value.value())));
+                entries.add_row({id, wide.bytes().substr(4), key, *value});
+            }
+        }
+    }
+    server.query("DELETE FROM janus_changes WHERE type = $1 AND key = ANY ($2::bytea[])",
+                 {type, keys});
+    server.copy_in(table_of_type(type) +
+                       " (type, key, owner, revision, purge_at, indexed_fields,"
+                       " next_reminder, etag, write_id, stored_at, checksum, bytes)",
+                   rows);
+    if (id != first_id) {
+        server.copy_in("janus_tables (id, tag, type, key)", tables);
+        server.copy_in("janus_entries (id, checksum, key, value)", entries);
+    }
+}
+
 } // namespace
 
 // `pg_restore` and the script of `pg_dump` create the index of a table after they have loaded its
@@ -435,6 +477,7 @@ try {
 
 RestoreMark PostgresqlMarking::replace_restore_mark(RestoreMark expected, RestoreMark wanted)
 try {
+    copying_.reset(); // a rented server allows few connections
     Session session(group_, marking_timeout);
     open(session);
     Pipeline& server = session.server();
@@ -446,6 +489,33 @@ try {
     return server.commit()[3].number(0);
 } catch (PostgresError const& error) {
     throw StoreError(log_line_for(group_->finder.url(), error));
+}
+
+// The primary keys refuse a row that is present. After any other error, the caller's own requests
+// find out what has happened, and report an error that lasts.
+bool PostgresqlMarking::try_insert(std::vector<StoreWrite> writes)
+try {
+    auto const is_unusual = [&](StoreWrite const& write) {
+        return write.key.key.size() > max_plain_key || write.key.type != writes[0].key.type;
+    };
+    if (group_->has_buckets || std::ranges::any_of(writes, is_unusual)) {
+        return false;
+    }
+    if (!copying_) {
+        open(copying_.emplace(group_, marking_timeout));
+    }
+    Pipeline& server = copying_->server();
+    if (!find_type_table(server, writes.at(0).key.type)) {
+        create_type_table(server, writes[0].key.type);
+    }
+    server.query("BEGIN");
+    copy_rows(server, writes, store_.owner());
+    server.queue("COMMIT");
+    server.commit();
+    return true;
+} catch (PostgresError const&) {
+    copying_.reset();
+    return false;
 }
 
 void PostgresqlMarking::allow_entries() const

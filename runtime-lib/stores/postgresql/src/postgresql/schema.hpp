@@ -143,16 +143,20 @@ void queue_restore_guard(Pipeline& server);
 bool is_from_restore_guard(PostgresError const& error);
 
 /// Keeps the mark of an unfinished restore in `janus_format`. On Citus, that is a reference table,
-/// so each worker has a copy. It opens a session for each call. One thread at a time may use it.
+/// so each worker has a copy. It opens a session for each change. One thread at a time may use it.
 class PostgresqlMarking final : public RestoreMarking {
 public:
-    explicit PostgresqlMarking(std::shared_ptr<SessionGroup> group) : group_(std::move(group)) {}
+    PostgresqlMarking(std::shared_ptr<SessionGroup> group, Store& store)
+        : group_(std::move(group)), store_(store)
+    {}
 
     /// Throws StoreError.
     RestoreMark read_restore_mark() override;
     /// Also throws if the server has failed over since the first call, because the promoted standby
     /// may lack rows that the restore has written.
     RestoreMark replace_restore_mark(RestoreMark expected, RestoreMark wanted) override;
+    /// Uses COPY, in a session that it keeps. It returns false on Citus, and for a long key.
+    bool try_insert(std::vector<StoreWrite> writes) override;
     /// Implements `StoreTables::allow_tables`. Any thread may call it.
     void allow_entries() const;
 
@@ -160,6 +164,8 @@ private:
     void open(Session& session);
 
     std::shared_ptr<SessionGroup> const group_;
+    Store& store_;
+    std::optional<Session> copying_;
     std::optional<std::uint64_t> timeline_;
 };
 

@@ -20,7 +20,8 @@ JANUS_COMPONENT(sqlite)
                       .export_rows = export_sqlite_rows,
                       .open_for_reading = open_sqlite_for_reading,
                       .find_damage = find_sqlite_damage,
-                      .open_for_restore = open_sqlite_for_restore});
+                      .open_for_restore = open_sqlite_for_restore,
+                      .export_in_order = export_sqlite_in_order});
 }
 
 } // namespace janus::detail

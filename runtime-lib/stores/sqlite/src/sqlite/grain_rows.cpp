@@ -96,15 +96,16 @@ bool has_more_shared_rows(SqliteConnection& connection, std::string_view type, s
 }
 
 // `janusc schema sql` may have created the empty table already. Creating its indexes always changes
-// the schema version, by which other connections notice the move.
+// the schema version, by which other connections notice the move. The rows get the order in which
+// the backfill visits them, and the subquery lets the deletion visit each page once.
 void move_to_own_table(SqliteConnection& connection, std::string_view type)
 {
     constexpr char const* move = R"(
         INSERT INTO janus_types VALUES ({0}, '{1}');
         INSERT INTO {1} SELECT type, key, etag, epoch, owner, write_id, revision, stored_at, bytes,
             checksum, next_reminder, indexed_fields, plain_fields, purge_at
-            FROM grains WHERE type = {0};
-        DELETE FROM grains WHERE type = {0})";
+            FROM grains WHERE type = {0} ORDER BY key;
+        DELETE FROM grains WHERE rowid IN (SELECT rowid FROM grains WHERE type = {0}))";
     connection.run("BEGIN IMMEDIATE");
     if (!has_own_table(connection, type)) {
         if (connection.number("SELECT count(*) FROM janus_types") >= max_own_tables) {
@@ -442,12 +443,15 @@ CommitResult GrainRows::write(StoreWrite const& write, std::uint64_t owner)
     if (is_fast && !is_piece) {
         return done;
     }
-    // The first write replaces the claim with a row.
+    // The first write replaces the claim with a row. One that is its own claim must find none.
     auto const write_slowly = [&] {
         SqliteStatement& statement =
             tables_.statement(write.key.type, first ? insert_sql : update_sql);
         if (first) {
-            return run(bind_key(end_claim_, write.key).bind(3, owner).bind(4, write.epoch)) &&
+            return (write.claim ? read_claim(write.key).owner == 0
+                                : run(bind_key(end_claim_, write.key)
+                                          .bind(3, owner)
+                                          .bind(4, write.epoch))) &&
                    write_row(statement, write, owner, is_piece);
         }
         return write_row(statement.bind(12, std::int64_t{write.appends}), write, owner, is_piece);

@@ -21,19 +21,23 @@ namespace janus::detail {
 namespace {
 
 constexpr char const* exported_rows_sql =
-    "SELECT type, key, bytes, etag, stored_at, revision, checksum, next_reminder FROM grains";
+    "SELECT type, key, bytes, etag, stored_at, revision, checksum, next_reminder, indexed_fields,"
+    " plain_fields FROM grains";
 
-// Visits all rows. After a damaged page it may visit a row twice, and throws the error at the end.
+enum class AtDamage : std::uint8_t { stop, rescue };
+
+// Visits all rows. A rescue may visit a row twice, and throws the error at the end.
 class RowExport {
 public:
     RowExport(SqliteConnection& connection, RowVisitor const& visit)
         : connection_(connection), visit_(visit)
     {}
 
-    void run()
+    void run(std::string_view order, AtDamage at_damage)
     {
         tables_.refresh();
-        visit_all(tables_.union_of(exported_rows_sql));
+        at_damage_ = at_damage;
+        visit_all(tables_.union_of(exported_rows_sql, order));
         if (error_) {
             visit_by_keys();
             throw *error_;
@@ -64,12 +68,13 @@ private:
                          .stored_at = RowTime(rows.number(4)),
                          .revision = static_cast<std::uint32_t>(rows.number(5)),
                          .checksum = static_cast<std::uint64_t>(rows.number(6)),
-                         .next_reminder = RowTime(rows.number(7))};
+                         .next_reminder = RowTime(rows.number(7)),
+                         .columns = {rows.bytes(8), rows.bytes(9)}};
             row.checksum = written_checksum(key, row);
             if (row.has_state && row.bytes.empty()) {
                 pieces_.bind(1, std::string_view(key.type)).bind_blob(2, key.key);
                 while (try_step(pieces_)) {
-                    row.bytes += pieces_.bytes(0);
+                    row.bytes += pieces_.view(0);
                 }
             }
             visit_(key, std::move(row));
@@ -84,7 +89,7 @@ private:
                 return true;
             }
         } catch (SqliteError const& error) {
-            if (error.code() != SQLITE_CORRUPT) {
+            if (error.code() != SQLITE_CORRUPT || at_damage_ == AtDamage::stop) {
                 throw;
             }
             error_ = error;
@@ -98,12 +103,11 @@ private:
     RowTables tables_{connection_};
     SqliteStatement pieces_{connection_,
                             "SELECT bytes FROM pieces WHERE type = ? AND key = ? ORDER BY etag"};
+    AtDamage at_damage_ = AtDamage::stop;
     std::optional<SqliteError> error_;
 };
 
-} // namespace
-
-void export_sqlite_rows(std::string const& address, RowVisitor const& visit)
+void read_in_snapshot(std::string const& address, auto const& read)
 try {
     if (!std::filesystem::is_regular_file(address)) {
         throw StoreError(fmt::format("there is no store '{}'", address));
@@ -114,9 +118,45 @@ try {
     connection.run("BEGIN");
     require_sqlite_store(connection, address);
     require_finished_restore(address, read_sqlite_mark(connection));
-    RowExport(connection, visit).run();
+    connection.try_run(large_cache_sql);
+    read(connection);
 } catch (SqliteError const& error) {
     throw StoreError(log_line_for(address, error));
+}
+
+} // namespace
+
+void export_sqlite_rows(std::string const& address, RowVisitor const& visit)
+{
+    read_in_snapshot(
+        address, [&](SqliteConnection& file) { RowExport(file, visit).run("", AtDamage::rescue); });
+}
+
+void export_sqlite_in_order(std::string const& address, OrderedExport const& wanted)
+{
+    read_in_snapshot(address, [&](SqliteConnection& file) {
+        std::optional<SqliteStatement> entries;
+        if (has_entry_tables(file) && file.number("SELECT 1 FROM janus_tables LIMIT 1") != 0) {
+            entries.emplace(file, R"(
+                SELECT tag, e.key, value, checksum FROM janus_tables t INDEXED BY janus_tables_tag
+                CROSS JOIN janus_entries e INDEXED BY janus_entries_key USING (id)
+                WHERE type = ?1 AND t.key = ?2 ORDER BY tag, e.key)");
+        }
+        RowVisitor const visit = [&](StoreKey const& key, StoreRow row) {
+            wanted.visit(key, std::move(row));
+            if (entries) {
+                entries->bind(1, std::string_view(key.type)).bind_blob(2, key.key);
+                while (entries->step()) {
+                    wanted.visit_entry(static_cast<TableTag>(entries->number(0)), entries->view(1),
+                                       entries->view(2),
+                                       static_cast<std::int32_t>(entries->number(3)));
+                }
+                entries->reset();
+            }
+        };
+        RowExport(file, visit)
+            .run(wanted.needs_order_of_rows ? "ORDER BY 1, 2" : "", AtDamage::stop);
+    });
 }
 
 // -- damage
@@ -152,7 +192,7 @@ private:
         }
     }
 
-    // This compares each index with its table too.
+    // This looks each row up in each index too, so the next two checks only name the damaged rows.
     void check_pages()
     {
         for (SqliteStatement check(connection_, "PRAGMA integrity_check(10)"); check.step();) {
@@ -181,7 +221,7 @@ private:
     void check_keys()
     {
         SqliteStatement& keys = tables_.union_of("SELECT type, key FROM grains", "ORDER BY 1, 2");
-        while (keys.step()) {
+        while (!found_.empty() && keys.step()) {
             if (StoreKey key{keys.bytes(0), keys.bytes(1)}; !can_find_row(key)) {
                 found_.push_back({"the store cannot find its row", std::move(key)});
             }
@@ -189,24 +229,12 @@ private:
         keys.reset();
     }
 
-    // A listing leaves out the erased rows, so their checksums are checked here.
     void check_rows()
     {
-        SqliteStatement& rows = tables_.union_of(
-            "SELECT type, key, typeof(bytes) = 'null', etag, stored_at, revision, checksum,"
-            " next_reminder FROM grains NOT INDEXED");
-        while (rows.step()) {
-            StoreKey const key{rows.bytes(0), rows.bytes(1)};
-            StoreRow const row{.bytes = {},
-                               .etag = static_cast<std::uint64_t>(rows.number(3)),
-                               .stored_at = RowTime(rows.number(4)),
-                               .revision = static_cast<std::uint32_t>(rows.number(5)),
-                               .checksum = static_cast<std::uint64_t>(rows.number(6)),
-                               .next_reminder = RowTime(rows.number(7))};
-            if (rows.number(2) != 0 && written_checksum(key, row) != 0) {
-                found_.push_back({false_erasure_text, key});
-            } else if (!can_find_row(key)) {
-                found_.push_back({"the index does not lead to its row", key});
+        SqliteStatement& rows = tables_.union_of("SELECT type, key FROM grains NOT INDEXED");
+        while (!found_.empty() && rows.step()) {
+            if (StoreKey key{rows.bytes(0), rows.bytes(1)}; !can_find_row(key)) {
+                found_.push_back({"the index does not lead to its row", std::move(key)});
             }
         }
         rows.reset();
@@ -239,7 +267,7 @@ try {
 
 } // namespace
 
-std::vector<StoreDamage> find_sqlite_damage(std::string const& address)
+std::vector<StoreDamage> find_sqlite_damage(std::string const& address, DamageCheck)
 try {
     SqliteConnection connection(address);
     connection.wait_when_busy();
@@ -247,6 +275,7 @@ try {
     bool const opens = can_open(connection);
     connection.only_read();
     connection.run("BEGIN");
+    connection.try_run(large_cache_sql);
     std::vector<StoreDamage> found = DamageSearch(connection).run();
     if (!opens) {
         found.push_back({"the file is cut off, or one of its definitions is damaged"});

@@ -208,11 +208,11 @@ std::int64_t SqliteStatement::number(int column) const
     return sqlite3_column_int64(statement_, column);
 }
 
-std::string SqliteStatement::bytes(int column) const
+std::string_view SqliteStatement::view(int column) const
 {
     auto const* const data = static_cast<char const*>(sqlite3_column_blob(statement_, column));
     int const size = sqlite3_column_bytes(statement_, column);
-    return size > 0 ? std::string(data, static_cast<std::size_t>(size)) : std::string();
+    return size > 0 ? std::string_view(data, static_cast<std::size_t>(size)) : "";
 }
 
 bool SqliteStatement::is_null(int column) const

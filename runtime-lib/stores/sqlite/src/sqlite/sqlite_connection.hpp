@@ -30,6 +30,10 @@ private:
     int system_error_;
 };
 
+/// Gives a connection 32 MiB of cache for work on a whole table. An index leads from page to page
+/// at random, and each miss costs a system call.
+inline constexpr char const* large_cache_sql = "PRAGMA cache_size=-32768";
+
 /// Owns an open database handle.
 class SqliteConnection {
 public:
@@ -90,7 +94,9 @@ public:
     void run();
     /// These read a column of the row that `step` has reached. NULL yields 0 or no bytes.
     std::int64_t number(int column) const;
-    std::string bytes(int column) const;
+    std::string bytes(int column) const { return std::string(view(column)); }
+    /// Works like `bytes`, but the result is valid only until the next `step` or `reset`.
+    std::string_view view(int column) const;
     bool is_null(int column) const;
     /// Ends the present run, so that the statement can run again.
     void reset() noexcept;

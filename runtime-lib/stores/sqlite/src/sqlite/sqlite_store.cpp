@@ -250,11 +250,6 @@ public:
 
     std::uint64_t owner() const override { return static_cast<std::uint64_t>(file_.own_number()); }
     void renew_owner() override { file_.renew_number(); }
-    void read_from_snapshot() override
-    {
-        wants_snapshot_ = true;
-        check_entries();
-    }
 
     // No other connection can reach a database that SQLite keeps in memory.
     void allow_tables() override
@@ -312,9 +307,6 @@ private:
     {
         if (requests.empty()) {
             return;
-        }
-        if (wants_snapshot_) {
-            return run_in_snapshot(requests);
         }
         Stage stage = Stage::begin;
         std::size_t reached = 0;
@@ -382,28 +374,6 @@ private:
         } else {
             fail(Requests(&request, 1), {log_line_for(name(), error), is_permanent(error)},
                  /*is_outcome_unknown=*/false);
-        }
-    }
-
-    // The snapshot is a transaction that stays open until the store is closed. A damaged row fails
-    // only its own request, unless SQLite has ended the transaction because of it.
-    void run_in_snapshot(Requests requests)
-    {
-        for (Request& request : requests) {
-            JANUS_ASSERT(request.only_reads());
-            try {
-                if (!std::exchange(has_begun_snapshot_, true)) {
-                    begin_reading_.run();
-                }
-                if (!file_.connection().in_transaction()) {
-                    throw SqliteError(SQLITE_ABORT, "the snapshot has ended after an error");
-                }
-                tables_.refresh();
-                run_one(request);
-            } catch (SqliteError const& error) {
-                rows_.reset();
-                fail_alone(request, error);
-            }
         }
     }
 
@@ -490,7 +460,6 @@ private:
         case Call::read_entries:
         case Call::list_tables:
         case Call::purge_entries:
-        case Call::check_entries:
             run_for_tables(request, *request.table);
             break;
         case Call::prove: // is never sent, because a heartbeat proves the same
@@ -518,9 +487,6 @@ private:
             call.tags = entries_.list(request.write.key);
         } else if (request.call == Call::purge_entries) {
             call.purged = entries_.purge(request.limit);
-        } else if (request.call == Call::check_entries) {
-            call.may_have_tables =
-                sqlite_format_of(file_.connection()) >= store_format_with_entries;
         } else if (!entries_.try_read(call)) {
             request.load_result = damaged_entry();
         }
@@ -598,11 +564,9 @@ private:
     SqliteStatement begin_reading_{file_.connection(), "BEGIN"};
     SqliteStatement begin_writing_{file_.connection(), "BEGIN IMMEDIATE"};
     SqliteStatement commit_{file_.connection(), "COMMIT"};
-    SqliteMarking marking_{name()};
+    SqliteMarking marking_{name(), *this};
     std::string log_buffer_;
     std::optional<bool> syncs_ = true; // whether commits sync; empty if unknown
-    std::atomic<bool> wants_snapshot_{false};
-    bool has_begun_snapshot_ = false;
     std::optional<RestoreWatch> watch_;
     ViewThreads views_{
         [this] { return make_sqlite_views(name(), [this] { before_connecting(); }); }};

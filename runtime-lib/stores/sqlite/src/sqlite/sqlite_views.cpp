@@ -13,6 +13,7 @@
 
 #include "sqlite/grain_rows.hpp"
 #include "sqlite/sqlite_connection.hpp"
+#include "store/hashes.hpp"
 #include "store/store_engine.hpp"
 
 namespace janus::detail {
@@ -206,6 +207,12 @@ public:
         if (!connection_) {
             connect();
         }
+        // A write that outgrows the cache writes and reads the same pages many times.
+        bool const writes =
+            request.changes_schema() || std::holds_alternative<FillColumns>(request.operation);
+        if (std::exchange(has_large_cache_, writes) != writes) {
+            connection_->run(writes ? large_cache_sql : "PRAGMA cache_size=-2000");
+        }
         if (!provide_table(request.view.type,
                            std::holds_alternative<UpdateSchema>(request.operation))) {
             return {.refusal = ViewResult::Refusal::not_ready};
@@ -234,6 +241,7 @@ private:
         constexpr int steps_between_checks = 10'000; // about 0.2 ms
         before_connecting_();
         connection_.emplace(path_);
+        has_large_cache_ = false;
         connection_->wait_when_busy();
         connection_->run("PRAGMA synchronous=NORMAL");
         auto const is_overdue = [](void* self) {
@@ -326,8 +334,27 @@ private:
         ViewStatement const query = ViewSql(view, sqlite_dialect()).find_incomplete(search);
         if (search.counts) {
             result.count = first_number(bound(query)).value_or(0);
-        } else {
+        } else if (!search.wants_states) {
             add_rows(result, query, search.limit);
+        } else {
+            SqliteStatement& rows = bound(query);
+            auto const number = [&](int at) { return static_cast<std::uint64_t>(rows.number(at)); };
+            for (StoreKey key{std::string(view.type), {}}; rows.step();) {
+                StoreRow row{.has_state = true,
+                             .bytes = rows.bytes(3),
+                             .etag = number(4),
+                             .write_id = number(5),
+                             .stored_at = RowTime(rows.number(8)),
+                             .revision = static_cast<std::uint32_t>(number(6)),
+                             .checksum = number(7),
+                             .next_reminder = RowTime(rows.number(9)),
+                             .columns = {rows.bytes(1), rows.bytes(2)}};
+                key.key = rows.bytes(0);
+                row.checksum = written_checksum(key, row);
+                result.rows.push_back({key.key});
+                result.states.push_back(std::move(row));
+            }
+            rows.reset();
         }
         return result;
     }
@@ -415,6 +442,7 @@ private:
     std::string const path_;
     std::function<void()> const before_connecting_;
     TimeLeft time_left_;
+    bool has_large_cache_ = false;
     std::set<std::string, std::less<>> types_with_table_;
     std::optional<SqliteConnection> connection_;
     std::unordered_map<std::string, SqliteStatement> statements_; // by their text

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <future>
 #include <map>
 #include <system_error>
 #include <vector>
@@ -414,6 +415,23 @@ try {
     return wanted;
 } catch (SqliteError const& error) {
     throw StoreError(log_line_for(path_, error));
+}
+
+bool SqliteMarking::try_insert(std::vector<StoreWrite> writes)
+{
+    auto guests = std::make_shared<std::vector<GuestWrite>>();
+    guests->reserve(writes.size());
+    for (StoreWrite& write : writes) {
+        write.claim = {.to = store_.owner()};
+        if (&write != writes.data()) {
+            guests->push_back({std::move(write), store_.owner()});
+        }
+    }
+    writes.at(0).guests = std::move(guests);
+    auto const status = std::make_shared<std::promise<StoreStatus>>();
+    store_.commit(std::move(writes[0]),
+                  [status](CommitResult const& result) { status->set_value(result.status); });
+    return status->get_future().get() == StoreStatus::done;
 }
 
 } // namespace janus::detail

@@ -96,13 +96,16 @@ RestoreMark read_sqlite_mark(SqliteConnection& connection);
 /// may use that of the store. Throws StoreError.
 class SqliteMarking final : public RestoreMarking {
 public:
-    explicit SqliteMarking(std::string path) : path_(std::move(path)) {}
+    SqliteMarking(std::string path, Store& store) : path_(std::move(path)), store_(store) {}
 
     RestoreMark read_restore_mark() override;
     RestoreMark replace_restore_mark(RestoreMark expected, RestoreMark wanted) override;
+    /// Commits the writes through the store, as one group.
+    bool try_insert(std::vector<StoreWrite> writes) override;
 
 private:
     std::string const path_;
+    Store& store_;
 };
 
 } // namespace janus::detail

@@ -237,17 +237,6 @@ private:
         throw error.sqlstate() == "XX000" ? error.as(PostgresError::Kind::disconnected) : error;
     }
 
-    // The worker's own copy of the map is part of the snapshot, and so it shows no move.
-    void run_in_snapshot(Requests requests, StoredKeys const& keys) override
-    {
-        if (std::ranges::count(requests, BatchingStore::no_route, &Request::route) ==
-            std::ssize(requests)) {
-            return Lane::run_in_snapshot(requests, keys); // the coordinator may be pausing writes
-        }
-        Lane::run_in_snapshot(requests, keys);
-        router_.coordinator().require_unmoved(router_.map_of_snapshot());
-    }
-
     void recover(Requests requests, StoredKeys const& keys, PostgresError const& error,
                  Locks locks) override
     {
@@ -468,28 +457,8 @@ void ShardRouter::set_log(Log& log)
     }
 }
 
-void ShardRouter::begin_snapshot()
-{
-    refresh_alarm_.stop();
-    refresh();
-    std::vector<StoreFailure> failures = ping_all(); // opens the sessions before writes must wait
-    if (failures.empty()) {
-        snapshot_map_ = *map();
-        coordinator_.pause_writes([&] {
-            context_.wants_snapshot = true;
-            failures = ping_all();
-        });
-    }
-    if (!failures.empty()) {
-        throw StoreError(failures[0].text);
-    }
-}
-
 void ShardRouter::submit(Request&& request)
 {
-    if (request.call == BatchingStore::Call::check_entries) {
-        return main_.add(std::move(request));
-    }
     if (request.listed && request.route == BatchingStore::no_route) {
         std::vector<Request> parts = split_listing(std::move(request), shards_.size() + 1);
         for (std::uint32_t shard = 0; shard < shards_.size(); ++shard) {

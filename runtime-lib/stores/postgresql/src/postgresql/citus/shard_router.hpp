@@ -41,8 +41,6 @@ public:
     std::size_t shard_count() const { return shards_.size(); }
     /// Implements `Store::interruptions`. A move to another worker counts too.
     std::uint64_t interruptions(std::size_t shard);
-    /// Implements `StoreDiagnosis::read_from_snapshot`. Throws PostgresError and StoreError.
-    void begin_snapshot();
 
     // -- for the lanes
 
@@ -50,8 +48,6 @@ public:
     TableCreator& table_creator() { return table_creator_; }
     /// Returns the latest map.
     std::shared_ptr<ShardMap const> map();
-    /// Returns the map as `begin_snapshot` has read it.
-    ShardMap const& map_of_snapshot() const { return snapshot_map_; }
     /// Reads the map again, and begins to follow the moves in it. Throws PostgresError.
     void refresh();
     /// Takes the requests whose shards have moved, and returns the others.
@@ -73,7 +69,6 @@ private:
     LaneContext& context_;
     Lane& main_;
     Coordinator coordinator_;
-    ShardMap snapshot_map_;
     std::vector<std::string> refusals_;
     Lock refresh_lock_; // keeps an older map from replacing a newer one
     Lock lock_;

@@ -76,6 +76,10 @@ public:
     decltype(&PQsetnonblocking) const setnonblocking = find("PQsetnonblocking");
     decltype(&PQsetNoticeReceiver) const setNoticeReceiver = find("PQsetNoticeReceiver");
     decltype(&PQenterPipelineMode) const enterPipelineMode = find("PQenterPipelineMode");
+    decltype(&PQexitPipelineMode) const exitPipelineMode = find("PQexitPipelineMode");
+    decltype(&PQsendQuery) const sendQuery = find("PQsendQuery");
+    decltype(&PQputCopyData) const putCopyData = find("PQputCopyData");
+    decltype(&PQputCopyEnd) const putCopyEnd = find("PQputCopyEnd");
     decltype(&PQsendPrepare) const sendPrepare = find("PQsendPrepare");
     decltype(&PQsendQueryParams) const sendQueryParams = find("PQsendQueryParams");
     decltype(&PQsendQueryPrepared) const sendQueryPrepared = find("PQsendQueryPrepared");
@@ -371,6 +375,12 @@ void Pipeline::Array::add(Value const& value)
     ++count_;
 }
 
+void Pipeline::Array::add_row(std::initializer_list<Value> values)
+{
+    append_big_endian(elements_, values.size(), 16);
+    std::ranges::for_each(values, [this](Value const& value) { add(value); });
+}
+
 Pipeline::Rows::Rows(pg_result* result) : result_(result, pq().clear) {}
 
 int Pipeline::Rows::count() const
@@ -574,6 +584,36 @@ Pipeline::Rows Pipeline::query(char const* sql, std::initializer_list<Value> val
 {
     queue(sql, values);
     return run().back();
+}
+
+// libpq allows no COPY in pipeline mode. It moves its whole buffer after each write to the socket,
+// so the data goes in small pieces.
+void Pipeline::copy_in(std::string const& table, Array const& rows)
+{
+    constexpr std::size_t piece_size = 64 << 10;
+    constexpr std::string_view header("PGCOPY\n\xFF\r\n\0\0\0\0\0\0\0\0\0", 19);
+    PGconn* const connection = connection_.get();
+    auto const next_result = [&] {
+        flush();
+        for (awaited_ = POLLIN; pq().isBusy(connection) != 0; read_while_idle()) {
+            wait();
+        }
+        return std::unique_ptr<PGresult, void (*)(PGresult*)>(pq().getResult(connection),
+                                                              pq().clear);
+    };
+    std::string const sql = fmt::format("COPY {} FROM STDIN (FORMAT binary)", table);
+    check(pq().exitPipelineMode(connection) == 1 && pq().sendQuery(connection, sql.c_str()) == 1);
+    check(pq().resultStatus(next_result().get()) == PGRES_COPY_IN);
+    for (std::string_view const data : {header, {rows.elements_}, {"\xFF\xFF"}}) {
+        for (std::size_t at = 0; at < data.size(); at += piece_size) {
+            auto const size = static_cast<int>(std::min(piece_size, data.size() - at));
+            check(pq().putCopyData(connection, data.data() + at, size) == 1);
+            flush();
+        }
+    }
+    check(pq().putCopyEnd(connection, nullptr) == 1);
+    check(pq().resultStatus(next_result().get()) == PGRES_COMMAND_OK);
+    check(next_result() == nullptr && pq().enterPipelineMode(connection) == 1);
 }
 
 std::vector<Pipeline::Rows> Pipeline::commit()

@@ -80,8 +80,11 @@ public:
         enum Element : std::uint32_t { bytea = 17, bigint = 20, text = 25 }; // as in pg_type
         explicit Array(Element element = bigint) : element_(element) {}
         void add(Value const& value);
+        /// Adds a row for `copy_in`, after which the array is not a valid parameter.
+        void add_row(std::initializer_list<Value> values);
 
     private:
+        friend Pipeline;
         friend Value;
         Element element_;
         std::uint32_t count_ = 0;
@@ -153,6 +156,9 @@ public:
     std::vector<Rows> run();
     /// Queues one more statement, calls `run`, and returns the result of that statement.
     Rows query(char const* sql, std::initializer_list<Value> values = {});
+    /// Runs `COPY table FROM STDIN` with rows in binary form. No statement may be queued. After an
+    /// error the connection is unusable.
+    void copy_in(std::string const& table, Array const& rows);
     /// Does what `run` does, for statements whose writes must be durable. It ends with
     /// `require_confirmed_commit`.
     std::vector<Rows> commit();

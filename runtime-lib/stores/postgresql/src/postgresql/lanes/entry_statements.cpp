@@ -255,8 +255,6 @@ void EntryStatements::queue_call(Request& request)
     call.purged = {StoreStatus::done};
     if (request.call == Call::read_entries) {
         queue_read(request);
-    } else if (request.call == Call::check_entries) {
-        queue_check(request);
     } else if (request.call == Call::list_tables && has_sql_tables_) {
         auto const [type, key] = keys_.of(request);
         queue("list_tables",
@@ -316,20 +314,6 @@ void EntryStatements::queue_read(Request& request)
           {type, key, query.table, query.keys.low, query.keys.high, positive(query.limit),
            positive(query.max_bytes)},
           take);
-}
-
-// A failover to an asynchronous standby can undo `allow_tables` for a process that keeps running.
-void EntryStatements::queue_check(Request& request)
-{
-    BatchingStore::TableCall& call = *request.table;
-    queue("read_format", "SELECT max(version) FROM janus_format", {},
-          [&call](Pipeline::Rows const& found) {
-              call.may_have_tables = found.number(0) >= store_format_with_entries;
-          });
-    if (has_sql_tables_) {
-        queue("find_any_table", "SELECT FROM janus_tables WHERE type > '' LIMIT 1", {},
-              [&call](Pipeline::Rows const& found) { call.may_have_tables |= found.count() != 0; });
-    }
 }
 
 void EntryStatements::queue_search_for_retired(BatchingStore::PurgeCall& call)

@@ -46,7 +46,6 @@ private:
     void queue_entries(EntryArrays& entries);
     void queue_read(Request& request);
     void queue_purge(std::uint64_t limit, EntryPurge& result);
-    void queue_check(Request& request);
 
     Pipeline& server_;
     StoredKeys const& keys_;

@@ -242,10 +242,6 @@ bool Lane::drain()
 // The queue calls this for each batch.
 void Lane::run(Requests requests)
 {
-    if (context_.wants_snapshot) {
-        read_snapshot(requests);
-        return report(requests);
-    }
     has_reached_server_ = false;
     maintain_session();
     bool const wants_retry = wants_retry_.exchange(false);
@@ -262,40 +258,6 @@ void Lane::run(Requests requests)
         wake_at(time_since_boot() + reopen_interval);
     }
     report(requests);
-}
-
-// The snapshot is a transaction that stays open until the store is closed. Any error ends it, so
-// the session is then not opened again.
-void Lane::read_snapshot(Requests requests)
-{
-    if (!session_.is_open()) {
-        return BatchingStore::fail(requests, session_failure(), /*is_outcome_unknown=*/false);
-    }
-    try {
-        if (!session_.server().is_in_transaction()) {
-            session_.server().queue("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-            session_.server().queue("SELECT 1"); // the first query takes the snapshot
-            session_.server().run();
-        }
-        for (auto const& [type, is_needed] :
-             types_.find_unknown(tables_of(requests[0]), requests)) {
-            if (has_type_table(session_.server(), type)) {
-                types_.add(type);
-            }
-        }
-        find_entry_tables(requests);
-        run_in_snapshot(requests, look_up_keys(session_.server(), requests));
-    } catch (PostgresError const& error) {
-        close_session(error);
-        BatchingStore::fail(requests, session_failure(), /*is_outcome_unknown=*/false);
-    }
-}
-
-void Lane::run_in_snapshot(Requests requests, StoredKeys const& keys)
-{
-    Batch batch(session_.server(), owner_, keys, types_);
-    for_each_group(requests, [&](Tables tables, Requests group) { batch.add(tables, group); });
-    batch.run();
 }
 
 void Lane::maintain_session()

@@ -77,7 +77,6 @@ struct LaneContext {
     LaneRouter* router = nullptr; ///< Is set before the first request.
     std::atomic<std::uint64_t> owner{0};
     std::atomic<std::uint64_t> wanted_timeline{0};
-    std::atomic<bool> wants_snapshot{false};
     std::atomic<Timestamp> deleted_logical_time{Timestamp()}; ///< The highest that a read has seen.
     std::atomic<Log*> watch_log{nullptr};                     ///< Switches the DatabaseWatch on.
 };
@@ -157,8 +156,6 @@ protected:
     virtual Requests admit(Requests requests);
     /// Runs the requests as one transaction. Throws PostgresError.
     virtual void run_transaction(Requests requests, StoredKeys const& keys, Locks locks);
-    /// Runs the requests in the snapshot that the session has open. Throws PostgresError.
-    virtual void run_in_snapshot(Requests requests, StoredKeys const& keys);
     /// Deals with an error that has rolled the transaction back. Throws PostgresError.
     virtual void recover(Requests requests, StoredKeys const& keys, PostgresError const& error,
                          Locks locks);
@@ -195,7 +192,6 @@ protected:
 
 private:
     void run(Requests requests);
-    void read_snapshot(Requests requests);
     void maintain_session();
     void reopen_session();
     void settle_doubts();

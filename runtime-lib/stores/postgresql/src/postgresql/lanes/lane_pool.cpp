@@ -91,9 +91,6 @@ void LanePool::submit(BatchingStore::Request&& request)
 // The caller holds the lock.
 std::size_t LanePool::choose_lane()
 {
-    if (context_.wants_snapshot) {
-        return 0;
-    }
     std::size_t least_busy = 0;
     for (std::size_t index = 0; index < max_lanes; ++index) {
         Entry const& entry = entries_[index];
