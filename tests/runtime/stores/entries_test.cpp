@@ -272,7 +272,14 @@ struct Database {
     StoreEngine const& engine() const { return parse_store_address(address).engine; }
     std::unique_ptr<Store> open_for_reading() const { return engine().open_for_reading(address); }
     std::uint64_t format() const { return sql("SELECT version FROM janus_format"); }
-    // Leaves the store as release 0.2.0 creates it.
+    // These two leave the store as release 0.2.0 creates it.
+    void lower_format() const
+    {
+        sql("UPDATE janus_format SET version = 8");
+        if (engine().name == "sqlite") {
+            sql("PRAGMA user_version = 8");
+        }
+    }
     void drop_entry_tables() const
     {
         sql("DROP TABLE janus_tables");
@@ -290,6 +297,9 @@ struct Database {
 
 void writers_add_the_sql_tables(Database const& database, StoreKey const& grain)
 {
+    CHECK(janus::open_store(database.address, "test")->features().tables->may_have_tables());
+    CHECK(database.format() == 9);
+    database.lower_format();
     auto const running = janus::open_store(database.address, "test");
     StoreWrite const write = next_write(*running, grain);
     require_stored(*running, write);
@@ -366,6 +376,7 @@ TEST_CASE("the SQL tables for entries get the owner and the grants of the store"
     PostgresqlServer const server;
     Database const database(server);
     janus::open_store(postgresql_clients::url_of_plain_role(server), "test");
+    database.lower_format();
     database.drop_entry_tables();
     server.tell("sql", "CREATE ROLE writer LOGIN; CREATE ROLE guest;"
                        " GRANT CREATE ON SCHEMA public TO writer;"

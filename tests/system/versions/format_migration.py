@@ -47,8 +47,9 @@ def definitions():
     text = re.sub(r", '[^']*\x01'\)|(?<=%L), %L\)(?=',\s+parent, own, NEW.type, )", ")", text)
     text = text.replace(", NEW.type || chr(1)", "")
     # The saved stores have different grain types, and a program updates its views by itself.
+    # Only a new store has format 9.
     return {"".join(part.split()) for part in text.split(";\n")
-            if not re.search("bank_card|VIEW", part)}
+            if not re.search("bank_card|VIEW|user_version", part)}
 
 
 @contextmanager

@@ -143,8 +143,8 @@ std::error_code create_synced_folders(std::filesystem::path const& folder);
 /// The number of the format in which all engines store their tables and rows. Raise it for a change
 /// that an older reader must not ignore; see docs/reference/compatibility.md.
 inline constexpr std::int64_t store_format = 8;
-/// The format of a store that may have entries of tables; see `StoreTables::allow_tables`. It
-/// differs only in its number.
+/// The format of a new store, and of any that may have entries of tables or edits in its change
+/// logs; see `StoreTables::allow_tables`. It differs only in its number.
 inline constexpr std::int64_t store_format_with_entries = 9;
 /// The earliest format that the engines can read. They migrate it before they write.
 inline constexpr std::int64_t oldest_store_format = 7;

@@ -135,7 +135,7 @@ public:
     /// Raises the store's format, so that releases which would overlook entries refuse the store.
     /// Call it before the first write of an entry. It blocks, and throws StoreError.
     virtual void allow_tables() {}
-    /// Returns false if `allow_tables` had never been called for the store when it was opened.
+    /// Returns false if the store had an earlier format when it was opened.
     virtual bool may_have_tables() const { return true; }
 
 protected:

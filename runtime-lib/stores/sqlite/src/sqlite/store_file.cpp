@@ -116,7 +116,8 @@ void create_tables(SqliteConnection& connection)
             type TEXT NOT NULL, key BLOB NOT NULL, etag INTEGER NOT NULL, bytes BLOB NOT NULL,
             UNIQUE (type, key, etag));
         CREATE TABLE janus_deletions (id INTEGER PRIMARY KEY, logical_time INTEGER NOT NULL))");
-    connection.run(fmt::format("INSERT INTO janus_format VALUES ({})", store_format).c_str());
+    connection.run(
+        fmt::format("INSERT INTO janus_format VALUES ({})", store_format_with_entries).c_str());
 }
 
 void write_sqlite_mark(SqliteConnection& connection, RestoreMark mark)
@@ -265,7 +266,7 @@ void StoreFile::prepare(std::string const& path, Mode mode)
     connection_.run("PRAGMA fullfsync=ON");
     connection_.run("BEGIN IMMEDIATE");
     try {
-        std::int64_t format = store_format;
+        std::int64_t format = store_format_with_entries;
         if (has_tables(connection_)) { // another process may have created them just now
             format = require_sqlite_store(connection_, path);
         } else {

@@ -23,10 +23,11 @@ std::int64_t open_tables(Session& session, SessionGroup& group, std::string_view
         require_coordinator(server);
     }
     // A user of existing tables needs no permission to create any.
-    if (changes == SchemaChanges::allowed && is_citus && !has_store(server)) {
+    bool const is_new = changes == SchemaChanges::allowed && !has_store(server);
+    if (is_new && is_citus) {
         create_distributed_tables(session, mark);
     }
-    if (changes == SchemaChanges::allowed && !has_store(server)) {
+    if (is_new && !has_store(server)) {
         create_tables(server, mark);
     }
     if (changes == SchemaChanges::allowed && is_emptied_store(server)) {
@@ -57,6 +58,12 @@ std::int64_t open_tables(Session& session, SessionGroup& group, std::string_view
         format < store_format ? migrate_postgresql_store(server, name, has_buckets) : format;
     if (!has_entry_tables(server)) {
         add_entry_tables(server, has_buckets);
+    }
+    if (is_new && format == store_format) { // the later format requires the tables for entries
+        server.queue("UPDATE janus_format SET version = $1 WHERE version < $1",
+                     {std::uint64_t{store_format_with_entries}});
+        server.run();
+        return store_format_with_entries;
     }
     return former;
 }
