@@ -511,11 +511,8 @@ private:
         if (!max_field_bytes || failed) {
             return;
         }
-        // A huge text is not encoded only to be discarded.
-        bool const is_text =
-            part.type->form == WireForm::string || part.type->form == WireForm::bytes;
-        if (encoded.empty() &&
-            !(is_text && footprint_of(part.value, *part.type) > *max_field_bytes)) {
+        // A huge value is not encoded only to be discarded.
+        if (encoded.empty() && footprint_of(part.value, *part.type) <= *max_field_bytes) {
             encoded = encode(part);
         }
         failed = encoded.empty() || encoded.size() > *max_field_bytes;
