@@ -113,3 +113,30 @@ TEST_CASE("a product that overflows and an invalid radix panic", "[values]")
     CHECK(panic_code([] { janus::String("1").parse_int(1); }) == "P004");
     CHECK(panic_code([] { janus::String("1").parse_int(37); }) == "P004");
 }
+
+TEST_CASE("copies of a string append in place without disturbing each other", "[values][string]")
+{
+    janus::String text = janus::String("x").repeat(100);
+    text += "y"; // this leaves spare capacity
+    janus::String first = text;
+    janus::String second = text;
+    first += "1";
+    second += "2";
+    CHECK(first.view().data() == text.view().data());
+    CHECK((text.ends_with("xy") && first.ends_with("xy1") && second.ends_with("xy2")));
+}
+
+TEST_CASE("inserting at the front of a list moves few elements", "[values][list]")
+{
+    janus::List<janus::String> list;
+    std::size_t reallocations = 0;
+    for (std::int64_t n = 0; n < 2'000; ++n) {
+        janus::String const* const first = list.begin();
+        list.insert(0, janus::to_text(n).pad_start(30));
+        reallocations += list.begin() + 1 != first ? 1U : 0U;
+    }
+    CHECK(reallocations < 50);
+    janus::List<janus::String> const copy = list;
+    CHECK(list.remove(700).trim() == "1299");
+    CHECK((list[699] == copy[699] && list[700] == copy[701] && list[0].trim() == "1999"));
+}
