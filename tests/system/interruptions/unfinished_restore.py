@@ -23,7 +23,7 @@ def expect_whole():
 def restore_a_part():
     """Kills restores at ever later writes, until one has written a grain."""
     # This creates the store, which takes more writes than the whole restore.
-    expect_refusal("cannot read", *RESTORE, "mistyped.dump")
+    expect_refusal("cut off", *RESTORE, "/dev/stdin", input="\n")
     for number in itertools.count(4):
         done, _ = interrupted("kill", number, *RESTORE, "shop.dump")
         expect(done.returncode == KILLED, f"the restore has ended by itself: {done.stderr}")
