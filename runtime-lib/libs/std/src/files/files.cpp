@@ -5,6 +5,7 @@
 #include <array>
 #include <cerrno>
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -33,6 +34,7 @@ detail::FileSystem& detail::file_system() noexcept
 }
 
 using detail::file_system;
+using detail::FileSystem;
 
 namespace {
 
@@ -49,6 +51,16 @@ Result<std::string, IoError> read_text(detail::FileSystem& files, std::string co
         content->erase(0, content->size() - detail::without_byte_order_mark(*content).size());
     }
     return content;
+}
+
+// Checks the pledge, and calls `work` with the node's files on the blocking pool.
+template <class F>
+Task<std::invoke_result_t<F&, FileSystem&>> on_files(Pledge::Ability ability, F work)
+{
+    detail::require(ability);
+    auto working = spawn_blocking(std::bind_front(std::move(work), std::ref(file_system())));
+    auto result = co_await working;
+    co_return result;
 }
 
 // Text in memory that is read from the front.
@@ -110,16 +122,13 @@ Result<File, IoError> File::open(detail::FileSystem& files, std::string path, st
 
 IoTask<File> open_file(String path, String mode)
 {
-    detail::require(mode == "r" ? Pledge::fs_read : Pledge::fs_write);
-    auto work =
-        spawn_blocking([&files = file_system(), path = path.to_std(), mode = mode.to_std()] {
-            bool const known = mode == "r" || mode == "w" || mode == "a";
-            return known ? File::open(files, path, mode)
-                         : Result<File, IoError>(IoError{
-                               IoError::Other{String(fmt::format("unknown mode \"{}\"", mode))}});
-        });
-    Result<File, IoError> opened = co_await work;
-    co_return opened;
+    return on_files(mode == "r" ? Pledge::fs_read : Pledge::fs_write,
+                    [path = path.to_std(), mode = mode.to_std()](FileSystem& files) {
+                        bool const known = mode == "r" || mode == "w" || mode == "a";
+                        return known ? File::open(files, path, mode)
+                                     : Result<File, IoError>(IoError{IoError::Other{
+                                           String(fmt::format("unknown mode \"{}\"", mode))}});
+                    });
 }
 
 IoTask<String> File::read() const
@@ -222,138 +231,100 @@ Result<String, IoError> join_paths(String const& folder, String const& part)
 
 IoTask<String> read_file(String path)
 {
-    detail::require(Pledge::fs_read);
-    auto work =
-        spawn_blocking([&files = file_system(), path = path.to_std()]() -> Result<String, IoError> {
-            Result<std::string, IoError> content = read_text(files, path);
-            if (content.is_error()) {
-                return std::move(content).failure();
-            }
-            return String(*content);
-        });
-    Result<String, IoError> text = co_await work;
-    co_return text;
+    return on_files(Pledge::fs_read,
+                    [path = path.to_std()](FileSystem& files) -> Result<String, IoError> {
+                        Result<std::string, IoError> content = read_text(files, path);
+                        if (content.is_error()) {
+                            return std::move(content).failure();
+                        }
+                        return String(*content);
+                    });
 }
 
 IoTask<Bytes> read_file_bytes(String path)
 {
-    detail::require(Pledge::fs_read);
-    auto work =
-        spawn_blocking([&files = file_system(), path = path.to_std()]() -> Result<Bytes, IoError> {
-            Result<std::string, IoError> content = files.read(path);
-            if (content.is_error()) {
-                return std::move(content).failure();
-            }
-            return Bytes(std::string_view(*content));
-        });
-    Result<Bytes, IoError> bytes = co_await work;
-    co_return bytes;
+    return on_files(Pledge::fs_read,
+                    [path = path.to_std()](FileSystem& files) -> Result<Bytes, IoError> {
+                        Result<std::string, IoError> content = files.read(path);
+                        if (content.is_error()) {
+                            return std::move(content).failure();
+                        }
+                        return Bytes(std::string_view(*content));
+                    });
 }
 
 IoTask<> write_file(String path, String content)
 {
-    detail::require(Pledge::fs_write);
-    auto work = spawn_blocking([&files = file_system(), path = path.to_std(), content] {
+    return on_files(Pledge::fs_write, [path = path.to_std(), content](FileSystem& files) {
         return files.write(path, content.view(), /*append=*/false);
     });
-    Result<void, IoError> done = co_await work;
-    co_return done;
 }
 
 IoTask<> write_file_bytes(String path, Bytes content)
 {
-    detail::require(Pledge::fs_write);
-    auto work = spawn_blocking([&files = file_system(), path = path.to_std(), content] {
+    return on_files(Pledge::fs_write, [path = path.to_std(), content](FileSystem& files) {
         return files.write(path, content.view(), /*append=*/false);
     });
-    Result<void, IoError> done = co_await work;
-    co_return done;
 }
 
 IoTask<> append_file(String path, String content)
 {
-    detail::require(Pledge::fs_write);
-    auto work = spawn_blocking([&files = file_system(), path = path.to_std(), content] {
+    return on_files(Pledge::fs_write, [path = path.to_std(), content](FileSystem& files) {
         return files.write(path, content.view(), /*append=*/true);
     });
-    Result<void, IoError> done = co_await work;
-    co_return done;
 }
 
 Task<bool> file_exists(String path)
 {
-    detail::require(Pledge::fs_read);
-    auto work = spawn_blocking([&files = file_system(), path = path.to_std()] {
+    return on_files(Pledge::fs_read, [path = path.to_std()](FileSystem& files) {
         return files.kind(path) != detail::FileKind::none;
     });
-    bool const found = co_await work;
-    co_return found;
 }
 
 Task<bool> is_file(String path)
 {
-    detail::require(Pledge::fs_read);
-    auto work = spawn_blocking([&files = file_system(), path = path.to_std()] {
+    return on_files(Pledge::fs_read, [path = path.to_std()](FileSystem& files) {
         return files.kind(path) == detail::FileKind::file;
     });
-    bool const found = co_await work;
-    co_return found;
 }
 
 Task<bool> is_directory(String path)
 {
-    detail::require(Pledge::fs_read);
-    auto work = spawn_blocking([&files = file_system(), path = path.to_std()] {
+    return on_files(Pledge::fs_read, [path = path.to_std()](FileSystem& files) {
         return files.kind(path) == detail::FileKind::directory;
     });
-    bool const found = co_await work;
-    co_return found;
 }
 
 IoTask<std::int64_t> file_size(String path)
 {
-    detail::require(Pledge::fs_read);
-    auto work =
-        spawn_blocking([&files = file_system(), path = path.to_std()] { return files.size(path); });
-    Result<std::int64_t, IoError> size = co_await work;
-    co_return size;
+    return on_files(Pledge::fs_read,
+                    [path = path.to_std()](FileSystem& files) { return files.size(path); });
 }
 
 IoTask<List<String>> list_directory(String path)
 {
-    detail::require(Pledge::fs_read);
-    auto work =
-        spawn_blocking([&files = file_system(), path = path.to_std()] { return files.list(path); });
-    Result<List<String>, IoError> names = co_await work;
-    co_return names;
+    return on_files(Pledge::fs_read,
+                    [path = path.to_std()](FileSystem& files) { return files.list(path); });
 }
 
 IoTask<> create_directory(String path)
 {
-    detail::require(Pledge::fs_write);
-    auto work = spawn_blocking(
-        [&files = file_system(), path = path.to_std()] { return files.create_directory(path); });
-    Result<void, IoError> done = co_await work;
-    co_return done;
+    return on_files(Pledge::fs_write, [path = path.to_std()](FileSystem& files) {
+        return files.create_directory(path);
+    });
 }
 
 IoTask<> remove_file(String path)
 {
-    detail::require(Pledge::fs_write);
-    auto work = spawn_blocking(
-        [&files = file_system(), path = path.to_std()] { return files.remove(path); });
-    Result<void, IoError> done = co_await work;
-    co_return done;
+    return on_files(Pledge::fs_write,
+                    [path = path.to_std()](FileSystem& files) { return files.remove(path); });
 }
 
 IoTask<> rename_file(String from, String to)
 {
-    detail::require(Pledge::fs_write);
-    auto work = spawn_blocking([&files = file_system(), from = from.to_std(), to = to.to_std()] {
+    return on_files(Pledge::fs_write, [from = from.to_std(), to = to.to_std()](FileSystem& files) {
         return files.rename(from, to);
     });
-    Result<void, IoError> done = co_await work;
-    co_return done;
 }
 
 namespace {
