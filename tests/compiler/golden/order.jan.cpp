@@ -129,9 +129,9 @@ void Shipment::janus_resume()
 }
 
 janus::Result<janus::String, janus::Error> charge(
-    janus::String const& order, std::int64_t total, janus::String const& key)
+    janus::String order, std::int64_t total, janus::String const& key)
 {
-    return janus::concat(order, " paid ", total, " with ", key);
+    return janus::concat(std::move(order), " paid ", total, " with ", key);
 }
 
 void refund_if_paid(janus::String const& order)

@@ -144,7 +144,7 @@ template <> struct janus::type_info<order::OrderRow> {
 namespace order {
 
 janus::Result<janus::String, janus::Error> charge(
-    janus::String const& order, std::int64_t total, janus::String const& key);
+    janus::String order, std::int64_t total, janus::String const& key);
 void refund_if_paid(janus::String const& order);
 
 class Stock;

@@ -156,7 +156,7 @@ janus::Task<> Till::on_Report(janus::ActorRef<LogMsg> to)
     if (last.is_some()) {
         janus::String what = std::get<0>(*last);
         std::int64_t const n = std::get<1>(*last);
-        to.send(LogMsg::Line{janus::concat(what, " ", n)});
+        to.send(LogMsg::Line{janus::concat(std::move(what), " ", n)});
     }
 }
 

@@ -100,7 +100,7 @@ def test_late_error_is_reported():
         resource.setrlimit(resource.RLIMIT_FSIZE, (100, 100))
 
     assert run("full", "close", preexec_fn=limit).stdout == "true\n"
-    assert "panic" in run("full", "using", code=1, preexec_fn=limit).stderr
+    assert "cannot write File" in run("full", "using", code=1, preexec_fn=limit).stderr
     assert "text is lost" in run("full", "drop", preexec_fn=limit).stderr
 
 

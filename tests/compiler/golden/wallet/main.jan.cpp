@@ -94,7 +94,7 @@ void Account::on_returned(
 void Account::book(std::int64_t amount, janus::String entry)
 {
     balance = janus::add(balance, amount);
-    entries.push(janus::concat(entry, ": ", amount));
+    entries.push(janus::concat(std::move(entry), ": ", amount));
 }
 
 void Account::notify(janus::String text)
