@@ -374,12 +374,7 @@ ColumnValue as_storable(ColumnValue value)
 
 void cut_text(std::string& text, std::size_t max_bytes)
 {
-    if (text.size() > max_bytes) {
-        while ((text[max_bytes] & 0xC0) == 0x80) {
-            --max_bytes; // a continuation byte of UTF-8
-        }
-        text.resize(max_bytes);
-    }
+    text.resize(whole_characters(text, max_bytes).size());
 }
 
 ColumnValue as_indexed(ColumnValue value)
