@@ -221,9 +221,9 @@ def compare_sizes():
 
 
 def compare_growth():
-    # The small table fits into the cache, so the last row compares the cache with the store.
-    rows = [("append", "an append", 1.5), ("activation", "an activation", 1.5)]
-    rows += [("cold_page", "a page from the store", 1.5), ("page", "any page", None)]
+    # The small table fits into the node's cache, so "any page" compares that cache with the store.
+    rows = [("cold_page", "a page from the store", 1.5), ("page", "any page", None)]
+    rows += [("append", "an append", 1.5), ("activation", "an activation", 1.5)]
 
     def microseconds(service, operation):
         return int(fetch(f"{service.url}/time/{FILLED}/{operation}/{options.samples}")) / 1000
