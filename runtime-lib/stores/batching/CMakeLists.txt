@@ -1,0 +1,1 @@
+janus_extend_component(grains ON_DEMAND batching)
