@@ -246,7 +246,11 @@ public:
     /// Makes the store have buckets after each `clear`; see `pretend_to_be_citus`.
     void use_buckets() { has_buckets_ = true; }
     void empty_tables() { admin_.sql("TRUNCATE janus_grains, janus_changes, janus_format"); }
-    void drop_entry_tables() { admin_.sql("DROP TABLE janus_tables, janus_entries"); }
+    void drop_entry_tables()
+    {
+        admin_.sql("UPDATE janus_format SET version = 8");
+        admin_.sql("DROP TABLE janus_tables, janus_entries");
+    }
 
     std::string_view name() const override { return "postgresql"; }
     std::string address() const override { return server_.url(); }
