@@ -13,7 +13,6 @@
 #include <janus/task.hpp> // JANUS_SANITIZED
 
 #if defined(__GLIBC__) && !JANUS_SANITIZED
-#include <csetjmp>
 #include <ucontext.h>
 #endif
 
@@ -21,18 +20,7 @@ namespace janus::detail {
 
 #if defined(__GLIBC__) && !JANUS_SANITIZED
 
-// With _FORTIFY_SOURCE, the usual name of this function refuses to jump to another stack.
-[[noreturn]] void unchecked_longjmp(std::jmp_buf to, int value) __asm__("_longjmp");
-
 namespace {
-
-// `swapcontext` would make a system call, which costs as much as a whole statement.
-[[gnu::noinline]] void switch_stacks(std::jmp_buf from, std::jmp_buf to)
-{
-    if (_setjmp(from) == 0) {
-        unchecked_longjmp(to, 1);
-    }
-}
 
 // A thread has as much. Only the pages that are used take memory, and the lowest ones are a guard.
 constexpr std::size_t stack_bytes = 8 << 20;
@@ -50,26 +38,15 @@ struct MovableCall::Fiber {
     static void run()
     {
         for (MovableCall& call = *call_on_worker;;) {
-            switch_stacks(call.fiber_->own, call.fiber_->caller);
             call.function_();
             call.fiber_->is_in_call = false;
-        }
-    }
-
-    [[gnu::noinline]] void start()
-    {
-        ucontext_t first = {};
-        ::getcontext(&first);
-        first.uc_stack = {.ss_sp = stack, .ss_flags = 0, .ss_size = stack_bytes};
-        ::makecontext(&first, &run, 0);
-        if (_setjmp(caller) == 0) {
-            ::setcontext(&first);
+            ::swapcontext(&call.fiber_->own, &call.fiber_->caller);
         }
     }
 
     void* const stack;
-    std::jmp_buf own = {};
-    std::jmp_buf caller = {};
+    ucontext_t own = {};
+    ucontext_t caller = {};
     bool is_in_call = false;
 };
 
@@ -83,12 +60,13 @@ bool MovableCall::try_on_worker()
         }
         ::mprotect(stack, guard_bytes, PROT_NONE);
         fiber_.reset(new Fiber{stack});
-        call_on_worker = this;
-        fiber_->start();
+        ::getcontext(&fiber_->own);
+        fiber_->own.uc_stack = {.ss_sp = stack, .ss_flags = 0, .ss_size = stack_bytes};
+        ::makecontext(&fiber_->own, &Fiber::run, 0);
     }
     fiber_->is_in_call = true;
     call_on_worker = this;
-    switch_stacks(fiber_->caller, fiber_->own);
+    ::swapcontext(&fiber_->caller, &fiber_->own);
     call_on_worker = nullptr;
     return !fiber_->is_in_call;
 }
@@ -96,7 +74,7 @@ bool MovableCall::try_on_worker()
 void MovableCall::finish()
 {
     if (fiber_ != nullptr && fiber_->is_in_call) {
-        switch_stacks(fiber_->caller, fiber_->own);
+        ::swapcontext(&fiber_->caller, &fiber_->own);
     } else {
         function_();
     }
@@ -106,7 +84,7 @@ void MovableCall::finish()
 {
     // An exception in flight belongs to its thread.
     if (call_on_worker != nullptr && std::uncaught_exceptions() == 0) {
-        switch_stacks(call_on_worker->fiber_->own, call_on_worker->fiber_->caller);
+        ::swapcontext(&call_on_worker->fiber_->own, &call_on_worker->fiber_->caller);
     }
 }
 
