@@ -10,6 +10,7 @@
 // An ArrayView, which a slice holds, keeps the storage of one array alive and sees the array's
 // writes. If the array moves to other storage, the views keep the old elements and learn why.
 
+#include <algorithm>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -258,10 +259,10 @@ public:
                 move_behind_copies_of(element);
             }
             --data_;
-            move_hole(0, at);
+            std::move(data_ + 1, data_ + at + 1, data_);
         } else {
             ::new (static_cast<void*>(data_ + size_)) T(std::move(element));
-            move_hole(size_, at);
+            std::move_backward(data_ + at, data_ + size_, data_ + size_ + 1);
         }
         ++size_;
         data_[at] = std::move(held);
@@ -270,11 +271,11 @@ public:
     {
         own_for_splice(at, -1);
         T taken(std::move(data_[at]));
-        bool const moves_front = is_near_front(at);
-        move_hole(at, moves_front ? 0 : size_ - 1);
-        if (moves_front) {
+        if (is_near_front(at)) {
+            std::move_backward(data_, data_ + at, data_ + at + 1);
             drop_front(1);
         } else {
+            std::move(data_ + at + 1, data_ + size_, data_ + at);
             drop(1);
         }
         return taken;
@@ -370,17 +371,6 @@ private:
     }
     // A short array always keeps its front in place, and with that its capacity.
     bool is_near_front(std::size_t at) const noexcept { return size_ > 16 && at < size_ / 2; }
-    // Shifts the elements between two positions, of which `from` holds a moved-from value.
-    void move_hole(std::size_t from, std::size_t to)
-    {
-        T* const data = data_;
-        for (; from < to; ++from) {
-            data[from] = std::move(data[from + 1]);
-        }
-        for (; from > to; --from) {
-            data[from] = std::move(data[from - 1]);
-        }
-    }
     // Moves the unshared array to storage with space at both ends. The space in front must hold
     // constructed elements, which are made from a moved-from value.
     void move_behind_copies_of(T& spent)
