@@ -175,6 +175,7 @@ public:
         use_rows(new_keys(schema_type, 1));
         use_large_table();
         create_with_claims();
+        insert_in_bulk();
         notice_deletion();
         wait_for_locked_row();
         list_rows();
@@ -182,6 +183,19 @@ public:
         query();
         backfill();
         exchange_heartbeats();
+    }
+
+    // A store with buckets leaves such rows to the caller.
+    void insert_in_bulk()
+    {
+        std::vector<StoreWrite> writes;
+        for (StoreKey const& key : new_keys(grain_types.back(), group_size)) {
+            writes.push_back({.key = key, .epoch = 1, .bytes = "state"});
+        }
+        RestoreMarking& marking = *store_->features().marking;
+        step("insert in bulk", group_size,
+             [&] { CHECK(marking.try_insert(writes) == store_->has_one_database()); });
+        CHECK(!marking.try_insert(writes));
     }
 
     // The stand-in for Citus cannot pause its workers.
@@ -559,7 +573,10 @@ private:
         });
         for (janus::GrainView const& view : {indexed, unfilled}) {
             for (FindIncomplete const& search :
-                 {FindIncomplete{{}, page_size}, {keys[0].key, page_size}, {{}, page_size, true}}) {
+                 {FindIncomplete{{}, page_size},
+                  {keys[0].key, page_size},
+                  {{}, page_size, true},
+                  {.after = {}, .limit = page_size, .wants_states = true}}) {
                 step(fmt::format("find incomplete rows of {}", view.type), page_size,
                      [&] { sample_view::keys_from(*store_, {view, search}); });
             }

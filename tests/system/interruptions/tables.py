@@ -163,7 +163,8 @@ def check_damage():
     store.load("filled")
     sql(f"UPDATE janus_entries SET value = substr(value, 2) WHERE key = {damaged}"
         " AND length(value) < 1000")
-    sql(f"INSERT INTO janus_entries (id, key, checksum, value) VALUES (-1, {damaged}, 0, {damaged})")
+    sql("INSERT INTO janus_entries (id, key, checksum, value)"
+        f" VALUES (-1, {damaged}, 0, {damaged})")
     expect("only its first 49 and its last 70" in dump_to("ends", code=1).stderr, "it is silent")
 
     lines = Path("all").read_text().splitlines(keepends=True)

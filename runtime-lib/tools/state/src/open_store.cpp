@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <future>
 #include <iostream>
-#include <random>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -120,7 +119,7 @@ template <class Result, class Call> std::future<Result> future_of(Call call)
 
 StoreWrite write_of(StoreKey const& key, StoreRow const& row, TableEdit const& edit)
 {
-    static std::mt19937_64 random(detail::RealRandom().next()); // saves a system call for each row
+    static detail::RealRandom random;
     bool const is_for_purge = needs_purge(row) || key.type == detail::handover_row_type;
     std::string bytes = row.bytes + detail::layout_trailer(row.layout);
     std::uint64_t const checksum =
@@ -128,7 +127,7 @@ StoreWrite write_of(StoreKey const& key, StoreRow const& row, TableEdit const& e
     return {.key = key,
             .expect_etag = row.etag,
             .epoch = row.epoch,
-            .write_id = detail::write_id_of_edit(row.write_id, random()),
+            .write_id = detail::write_id_of_edit(row.write_id, random.next()),
             .stored_at = row.stored_at,
             .revision = row.revision,
             .next_reminder = row.has_state ? row.next_reminder : RowTime(),

@@ -389,13 +389,15 @@ RestoreMark read_postgresql_mark(Pipeline& server)
 void copy_rows(Pipeline& server, std::span<StoreWrite const> writes, std::uint64_t owner)
 {
     std::string const& type = writes[0].key.type;
-    Pipeline::Array keys(Pipeline::Array::bytea), rows, tables, entries;
+    Pipeline::Array types(Pipeline::Array::text), keys(Pipeline::Array::bytea), rows, tables,
+        entries;
     std::uint64_t const first_id = RealRandom().next() >> 2; // leaves room for the sum
     std::uint64_t id = first_id;
     for (StoreWrite const& write : writes) {
         auto const number = [](RowTime time) { return static_cast<std::uint64_t>(time.millis()); };
         std::string const& indexed = columns_after(write).indexed;
         std::string const jsonb = '\1' + indexed; // begins with the version of its format
+        types.add(type);
         keys.add(write.key.key);
         rows.add_row({type, write.key.key, owner, std::uint64_t{write.revision},
                       number(write.purge_at), indexed.empty() ? Pipeline::Value(nullptr) : jsonb,
@@ -412,8 +414,10 @@ void copy_rows(Pipeline& server, std::span<StoreWrite const> writes, std::uint64
             }
         }
     }
-    server.query("DELETE FROM janus_changes WHERE type = $1 AND key = ANY ($2::bytea[])",
-                 {type, keys});
+    server.query(R"(
+        DELETE FROM janus_changes c USING unnest($1::text[], $2::bytea[]) w(type, key)
+        WHERE c.type = ANY (ARRAY[w.type]) AND c.key = w.key)",
+                 {types, keys});
     server.copy_in(table_of_type(type) +
                        " (type, key, owner, revision, purge_at, indexed_fields,"
                        " next_reminder, etag, write_id, stored_at, checksum, bytes)",
