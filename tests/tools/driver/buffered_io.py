@@ -101,7 +101,8 @@ def test_late_error_is_reported():
 
     assert run("full", "close", preexec_fn=limit).stdout == "true\n"
     assert "cannot write File" in run("full", "using", code=1, preexec_fn=limit).stderr
-    assert "text is lost" in run("full", "drop", preexec_fn=limit).stderr
+    for ending in "drop", "exit":
+        assert "text is lost" in run("full", ending, code=1, preexec_fn=limit).stderr
 
 
 def test_stream_shares_chunks_and_flushes_at_a_wait():

@@ -69,7 +69,7 @@ void exit(std::int64_t code)
     detail::finish_backtraces();
     detail::flush_files.load()();
     output().flush();
-    std::_Exit(static_cast<int>(code));
+    std::_Exit(code == 0 && detail::unreported_write_failures != 0 ? 1 : static_cast<int>(code));
 }
 
 Timestamp now()

@@ -211,7 +211,8 @@ Option<ActorCounts> ActorSystem::counts(Pid actor) const
 
 int ActorSystem::exit_code() const
 {
-    return node_->runtime().has_root_failed() || node_->has_lost_work() ? 1 : 0;
+    bool const has_lost_text = detail::unreported_write_failures != 0;
+    return node_->runtime().has_root_failed() || node_->has_lost_work() || has_lost_text ? 1 : 0;
 }
 
 Options const& ActorSystem::options() const

@@ -13,6 +13,8 @@ bool try_flush_later(std::function<void()> flush, bool is_urgent);
 
 /// Blocks until the buffers of all files are written. The library of files replaces it.
 inline std::atomic<void (*)()> flush_files{[] {}};
+/// Counts the files that have lost text without returning the error. Any makes the exit code 1.
+inline std::atomic<int> unreported_write_failures{0};
 /// Flushes `stdout` of stdio. Returns false instead if that might block.
 bool flush_stdout_unless_stalled();
 

@@ -82,6 +82,7 @@ bool BufferedFile::try_append(std::string_view text)
 Result<void, IoError> BufferedFile::take_failure()
 {
     LockGuard const guard(never_destroyed<FileBuffers>().lock);
+    unreported_write_failures -= failure_.is_error() ? 1 : 0;
     return std::exchange(failure_, ok);
 }
 
@@ -101,6 +102,7 @@ void BufferedFile::flush_all()
                      "', so text is lost: ", describe_error(written.error()));
             LockGuard const guard(all.lock);
             for (auto const& writer : buffer.writers) {
+                unreported_write_failures += writer->failure_.is_ok() ? 1 : 0;
                 writer->failure_ = written;
             }
         }
