@@ -642,8 +642,11 @@ private:
     {
         StatePart const part = content_of(whole);
         if (auto* const text = std::get_if<String>(&known.content)) {
-            // Appending nothing to the only string of a buffer frees the bytes after its end.
-            *text = (*static_cast<String*>(part.value) = std::move(*text)) += {};
+            // The string keeps its new buffer, because the former one may be full. Appending
+            // nothing to the only string of a buffer frees the bytes after its end.
+            String& live = *static_cast<String*>(part.value);
+            live = live.substring(0, std::exchange(*text, {}).len());
+            *text = live += {};
             return true;
         }
         if (std::holds_alternative<KnownPart::Fields>(known.content)) {
