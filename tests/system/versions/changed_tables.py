@@ -74,7 +74,7 @@ rehearse = "janusc", "test", "--seeds", 1, "--upgrade-from", "table"
 expect_output("the upgrade and the rollback passed", *rehearse, version("unset", with_edits))
 expect_output("the new version sets `channels.Line.edits`", *rehearse,
               version("set", with_edits, ("votes: 1", "votes: 1, edits: 2")), code=1)
-expect_output("the new version sets `Line.edits`", *rehearse,
+expect_output("the new version sets `channels.Line.edits`", *rehearse,
               version("zero", ("votes: i64", "votes: i64, edits: ?i64 = null"),
                       ("votes: 1", "votes: 1, edits: 0")), code=1)
 
