@@ -16,6 +16,7 @@
 #include "message/timer.hpp"
 #include "node/node.hpp"
 #include "platform/platform.hpp"
+#include "scheduler/worker.hpp"
 #include "seams/blocking_pool.hpp"
 #include "seams/buffered_output.hpp"
 #include "supervision/supervision_tree.hpp"
@@ -63,6 +64,12 @@ bool try_flush_later(std::function<void()> flush, bool is_urgent)
                        /*is_background=*/true);
     }
     return writer != nullptr;
+}
+
+std::uint64_t number_of_turn()
+{
+    Worker const* const worker = current().worker;
+    return worker != nullptr ? worker->picks.load(std::memory_order_relaxed) : 0;
 }
 
 Address start_function(Runtime& runtime, Behaviour behaviour, bool is_background)

@@ -124,12 +124,15 @@ struct ProcessOutput final : Output {
         finish_relays();
     }
 
-    // Returns whether the program prints so many lines that they should share system calls.
-    bool count_line()
+    // Returns whether this turn prints so many lines that they should share system calls. Any other
+    // line leaves at once, so that a kill cannot lose it and keep the effects that follow it.
+    static bool count_line()
     {
-        constexpr std::int64_t max_flushed_lines = 100; // in a second; they cost about 0.1 ms
-        std::int64_t const now = clock.coarse_nanoseconds() / 1'000'000'000;
-        lines = std::exchange(second, now) == now ? lines + 1 : 1;
+        constexpr std::int64_t max_flushed_lines = 32;
+        thread_local constinit std::uint64_t turn = 0;
+        thread_local constinit std::int64_t lines = 0;
+        std::uint64_t const now = number_of_turn();
+        lines = std::exchange(turn, now) == now ? lines + 1 : 1;
         return lines > max_flushed_lines;
     }
     bool try_defer_flush()
@@ -176,9 +179,6 @@ struct ProcessOutput final : Output {
     }
 
     Lock standard_lock; // keeps the texts that go to standard output from interleaving
-    RealClock clock;
-    std::int64_t second = 0; // of `clock`, in which `lines` have been printed
-    std::int64_t lines = 0;
     std::atomic<bool> is_flush_due{false};
     LogRelay* standard_relay = nullptr;
     LogRelay* error_relay = nullptr;
