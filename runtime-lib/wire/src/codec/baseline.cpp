@@ -409,12 +409,12 @@ private:
             enter(field_step(tag, part.type->form == WireForm::sum),
                   [&] { capture(known.parts.emplace_back(tag), field); });
         });
-        if (fields) {
-            known.content = *std::move(fields);
-        } else {
+        if (!fields) {
             known.parts.clear();
+            return false;
         }
-        return fields.has_value();
+        known.content = *std::move(fields);
+        return true;
     }
 
     bool try_capture_parts(KnownPart& known, StatePart part)
