@@ -128,7 +128,7 @@ TEST_CASE("undoing a turn restores a field that an upgrade has added", "[undo]")
     }
 }
 
-TEST_CASE("undoing a turn forces no snapshot, and decodes only a changed state", "[undo]")
+TEST_CASE("only an undone erasure decodes the whole state, or forces a snapshot", "[undo]")
 {
     auto settings = world_test::Cluster::settings(2, "none");
     settings.types = program<2>();
@@ -150,9 +150,9 @@ TEST_CASE("undoing a turn forces no snapshot, and decodes only a changed state",
         std::string const before = row();
         decodings = 0;
         CHECK(call(order) == -1);
-        CHECK(decodings == (order == refuse ? 0 : 1));
+        CHECK(decodings == (order == erase_and_refuse ? 1 : 0));
         CHECK(call(sell) == ++tips);
-        CHECK(row().starts_with(before));
+        CHECK((order == erase_and_refuse || row().starts_with(before)));
         CHECK(row().size() < before.size() + 500);
     }
     CHECK(sim.finish() == "");
