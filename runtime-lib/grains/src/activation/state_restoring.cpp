@@ -340,7 +340,7 @@ void accept_row(GrainContext const& grain, LoadResult& result, GrainState& state
             state.row.epoch = result.row.epoch;
             return;
         }
-        result.failure = {result.row.checksum == unfinished_checksum_of(result.row.bytes)
+        result.failure = {is_restore_unfinished(result.row)
                               ? "the restore of its entries is unfinished. Repeat `janusc "
                                 "state restore`."
                               : "a stored state is damaged: it differs from what was written. "
@@ -415,7 +415,7 @@ void begin_tracking_changes(GrainContext const& grain, LoadedRow& loaded, GrainS
 void restore_detached(GrainType const& type, StoreRow& row, DetachedGrain& object)
 {
     if (!StoredState().load(row)) {
-        throw_if_unreadable(type, row.checksum == unfinished_checksum_of(row.bytes)
+        throw_if_unreadable(type, is_restore_unfinished(row)
                                       ? "the restore of its entries is unfinished"
                                       : "it differs from what was written");
     }

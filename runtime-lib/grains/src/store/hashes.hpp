@@ -22,6 +22,11 @@ inline std::uint64_t unfinished_checksum_of(std::string_view bytes)
 {
     return checksum_of("unfinished", checksum_of(bytes));
 }
+/// Returns whether the row has that checksum.
+inline bool is_restore_unfinished(StoreRow const& row)
+{
+    return row.checksum == unfinished_checksum_of(row.bytes);
+}
 
 /// Returns what an engine keeps in the column `checksum`. It covers the row's key, etag, revision
 /// and times too, and whether the row is erased.

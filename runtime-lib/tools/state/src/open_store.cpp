@@ -194,14 +194,14 @@ char const* describe_damage(StoreRow const& row)
     if (!row.has_state) {
         return "its row looks erased, but is damaged";
     }
-    return row.checksum == detail::unfinished_checksum_of(row.bytes)
+    return detail::is_restore_unfinished(row)
                ? "the restore of its entries is unfinished; repeat it"
                : "the state is damaged; use `restore DUMP TYPE KEY...`, or `rm`";
 }
 
 bool try_finish(StoreRow& row)
 {
-    if (!row.has_state || row.checksum != detail::unfinished_checksum_of(row.bytes)) {
+    if (!row.has_state || !detail::is_restore_unfinished(row)) {
         return false;
     }
     row.checksum = detail::checksum_of(row.bytes);
