@@ -42,9 +42,13 @@ def check_missing_receiver():
     run(old, "closed", "first")
     table = on_grains(store.file, "SELECT name FROM janus_types WHERE type = 'bank.Account'")
     store.execute(f"CREATE TABLE saved AS SELECT * FROM {table} WHERE type = 'bank.Account'"
-                  f" ORDER BY key LIMIT 2; DELETE FROM {table} WHERE type = 'bank.Account';"
-                  f" INSERT INTO {table} SELECT * FROM saved")
-    store.finish_work(old)
+                  " ORDER BY key LIMIT 2")
+    # Each post gets its own process. Otherwise the first sender may report its acknowledgement, and
+    # the ledger then prunes that sender's mark when it handles the second post.
+    for place in 0, 1:
+        store.execute(f"DELETE FROM {table} WHERE type = 'bank.Account'; INSERT INTO {table}"
+                      f" SELECT * FROM saved ORDER BY key LIMIT 1 OFFSET {place}")
+        store.finish_work(old)
     store.execute(f"REPLACE INTO {table} SELECT * FROM saved")
     handled = posts_in("outbox")
     expect_equal(len(handled), 2)
