@@ -590,9 +590,9 @@ void record_senders_as_deleted(OpenStore& store, std::span<StoreRow const> rows)
     }
 }
 
-// Takes the wanted rows of a page, and returns what is to be written. It
-// judges each row again when it owns the row, because a running program may write the row until
-// then. `differing` counts the grains that keep another state than the dump has.
+// Takes the wanted rows of a page, and returns what is to be written. It judges each row again when
+// it owns the row, because a running program may write the row until then. `differing` counts the
+// grains that keep another state than the dump has.
 DumpPage claim_page(OpenStore& store, DumpPage const& page, IntactState intact,
                     std::size_t& differing)
 {

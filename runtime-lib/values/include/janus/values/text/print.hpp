@@ -1,7 +1,7 @@
 #pragma once
 // Janus's `print` family. Each call is atomic, and any thread may make it. Standard output is
-// flushed at every newline, or every few milliseconds beyond 100 lines a second. Write errors are
-// ignored.
+// flushed at every newline, or every few milliseconds once a turn has printed 32 lines. Write
+// errors are ignored.
 
 #include <string>
 #include <string_view>
